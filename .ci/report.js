@@ -1,10 +1,11 @@
 /*
- * Tells how the steps and the tests went: node .ci/report.js FOLDER PART...
+ * Reports how the steps and the tests went: node .ci/report.js FOLDER PART...
  *
- * FOLDER/steps has a line for each step. Each part of the tests left FOLDER/results/PART.json, as Jest writes it.
- * A part without results, and a file that does not load, count as one failed test.
+ * FOLDER/steps has a line for each step. Each part of the tests left FOLDER/results/PART.json, as Jest writes it. A
+ * part without results, and a file that does not load, count as one failed test.
  *
- * Of a long output often only the end is kept. So this comes last, has few lines when something failed, and first names each failure with why.
+ * Of a long output often only the end is kept. So this comes last, has few lines when something failed, and first names
+ * each failure with why.
  */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
@@ -22,11 +23,11 @@ const failures = results.flatMap((part) => part.failures);
 const failedSteps = steps.filter((line) => line.startsWith("FAILED"));
 const isGood = failures.length === 0 && failedSteps.length === 0;
 
-process.stdout.write(`\n${(isGood ? tellGood() : tellFailures()).join("\n")}\n`);
+process.stdout.write(`\n${(isGood ? formatSuccess() : formatFailures()).join("\n")}\n`);
 process.stdout.write(`tests: ${passed} passed, ${failures.length} failed, ${skipped.length} skipped\n`);
 process.exitCode = isGood ? 0 : 1;
 
-function tellGood() {
+function formatSuccess() {
   const times = results.flatMap((part) => part.times).sort((left, right) => right.seconds - left.seconds);
   const slowest = times.slice(0, SLOWEST).map(({ seconds, name }) => `${seconds.toFixed(1).padStart(8)} s  ${name}`);
   const counts = [...new Set(skipped)].map(
@@ -36,7 +37,7 @@ function tellGood() {
 }
 
 /** Names come first; what room they leave is for the beginnings of their messages. */
-function tellFailures() {
+function formatFailures() {
   const file = join(folder, "failures.txt");
   writeFileSync(file, failures.map(({ name, message }) => `FAILED ${name}\n${message}\n`).join("\n"));
   // The empty line above, this one and the last one.

@@ -20,7 +20,7 @@ export type ActionContext = {
   readonly isAuditSlow?: boolean;
   /** For `perform`: the preconditions as they were approved. See `requireApproved`. */
   readonly approved?: readonly Precondition[] | undefined;
-  /** For `perform`: tells people how far a long call is. It is throttled, so it may be called for every piece. */
+  /** For `perform`: reports the progress of a long call. It is throttled, so it may be called for every chunk. */
   readonly progress?: (text: string) => void;
 };
 

@@ -68,22 +68,23 @@ const STARTS_APART_MS = 60_000;
 const EARLIER_KEPT = 5;
 
 /** The state of a group after a notification. `truncated` is the number of alerts that `max_alerts` cut off. */
-export function nextGroup(known: AlertGroup | undefined, told: AlertGroup, truncated: number): AlertGroup {
-  if (known === undefined) return withTruncated(told, [], truncated);
-  if (isLate(known, told)) return { ...known, lateFiringAt: told.receivedAt };
-  if (isEarlierEnd(known, told)) return known;
-  if (isSameEnd(known, told)) return known.lateFiringAt === undefined ? known : { ...known, lateFiringAt: undefined };
+export function nextGroup(known: AlertGroup | undefined, incoming: AlertGroup, truncated: number): AlertGroup {
+  if (known === undefined) return withTruncated(incoming, [], truncated);
+  if (isLate(known, incoming)) return { ...known, lateFiringAt: incoming.receivedAt };
+  if (isEarlierEnd(known, incoming)) return known;
+  if (isSameEnd(known, incoming))
+    return known.lateFiringAt === undefined ? known : { ...known, lateFiringAt: undefined };
   const { earlier, ...last } = known;
-  const isNext = isNextIncident(known, told);
-  if (isNext || isNewIncident(known, told, truncated))
+  const isNext = isNextIncident(known, incoming);
+  if (isNext || isNewIncident(known, incoming, truncated))
     return {
-      ...withTruncated(told, [], truncated),
+      ...withTruncated(incoming, [], truncated),
       // An alert can come back with its old start time, which must not claim the runs of the earlier card.
-      incidentAt: Math.max(Math.min(told.startsAt, told.receivedAt), isNext ? known.receivedAt : 0),
+      incidentAt: Math.max(Math.min(incoming.startsAt, incoming.receivedAt), isNext ? known.receivedAt : 0),
       earlier: [...(earlier ?? []), last].slice(-EARLIER_KEPT),
     };
   return {
-    ...withTruncated(told, known.alerts, truncated),
+    ...withTruncated(incoming, known.alerts, truncated),
     ...(known.incidentAt === undefined ? {} : { incidentAt: known.incidentAt }),
     ...(earlier === undefined ? {} : { earlier }),
   };
@@ -94,16 +95,16 @@ export function nextGroup(known: AlertGroup | undefined, told: AlertGroup, trunc
  * even with the same start time: alerts also expire while Prometheus cannot reach Alertmanager, and then come back
  * unchanged.
  */
-function isLate(known: AlertGroup, told: AlertGroup): boolean {
-  if (known.status !== "resolved" || told.status !== "firing") return false;
-  if (told.receivedAt - known.receivedAt > LATE_WITHIN_MS) return false;
-  return haveEnded(known, firingOf(told.alerts));
+function isLate(known: AlertGroup, incoming: AlertGroup): boolean {
+  if (known.status !== "resolved" || incoming.status !== "firing") return false;
+  if (incoming.receivedAt - known.receivedAt > LATE_WITHIN_MS) return false;
+  return haveEnded(known, firingOf(incoming.alerts));
 }
 
 /** True if the other Alertmanager of a pair reports the end too, perhaps with the other Prometheus' times. */
-function isSameEnd(known: AlertGroup, told: AlertGroup): boolean {
-  if (known.status !== "resolved" || told.status !== "resolved") return false;
-  return haveEnded(known, told.alerts);
+function isSameEnd(known: AlertGroup, incoming: AlertGroup): boolean {
+  if (known.status !== "resolved" || incoming.status !== "resolved") return false;
+  return haveEnded(known, incoming.alerts);
 }
 
 /** True if a resolved group knows these outages: by their start, or because they began before the end that is known. */
@@ -116,9 +117,9 @@ function haveEnded(known: AlertGroup, alerts: readonly AlertFact[]): boolean {
 }
 
 /** True if the end of one outage arrives after the start of the next, which it must not resolve. */
-function isEarlierEnd(known: AlertGroup, told: AlertGroup): boolean {
-  if (known.status !== "firing" || told.status !== "resolved") return false;
-  const last = Math.max(...told.alerts.map(({ startsAt, endsAt = Infinity }) => Math.max(startsAt, endsAt)));
+function isEarlierEnd(known: AlertGroup, incoming: AlertGroup): boolean {
+  if (known.status !== "firing" || incoming.status !== "resolved") return false;
+  const last = Math.max(...incoming.alerts.map(({ startsAt, endsAt = Infinity }) => Math.max(startsAt, endsAt)));
   return firingOf(known.alerts).some(({ startsAt }) => startsAt > last);
 }
 
@@ -126,12 +127,13 @@ function isEarlierEnd(known: AlertGroup, told: AlertGroup): boolean {
 const QUIET_MS = 30 * 60_000;
 
 /** True if a resolved group fires again after a quiet time, or for another node or cluster. */
-function isNextIncident(known: AlertGroup, told: AlertGroup): boolean {
-  if (known.status !== "resolved" || told.status !== "firing") return false;
+function isNextIncident(known: AlertGroup, incoming: AlertGroup): boolean {
+  if (known.status !== "resolved" || incoming.status !== "firing") return false;
   const placeOf = ({ labels }: AlertFact): string => `${labels["vault_cluster"]} ${labels["vault_node"]}`;
   const places = new Set(known.alerts.map(placeOf));
   return (
-    told.receivedAt - known.receivedAt >= QUIET_MS || firingOf(told.alerts).some((alert) => !places.has(placeOf(alert)))
+    incoming.receivedAt - known.receivedAt >= QUIET_MS ||
+    firingOf(incoming.alerts).some((alert) => !places.has(placeOf(alert)))
   );
 }
 
@@ -141,8 +143,8 @@ function isNextIncident(known: AlertGroup, told: AlertGroup): boolean {
  * or it is unknown and started after the last notification. Restarting Prometheus and Alertmanager together looks the
  * same, but an extra card is better than an outage that wakes no one.
  */
-function isNewIncident(known: AlertGroup, told: AlertGroup, truncated: number): boolean {
-  if (known.status !== "firing" || told.status !== "firing") return false;
+function isNewIncident(known: AlertGroup, incoming: AlertGroup, truncated: number): boolean {
+  if (known.status !== "firing" || incoming.status !== "firing") return false;
   const starts = startsOf(known);
   const isNew = ({ fingerprint, startsAt }: AlertFact): boolean => {
     // Two Alertmanagers that disagree on the start take turns, and must not get a card at each turn.
@@ -152,26 +154,26 @@ function isNewIncident(known: AlertGroup, told: AlertGroup, truncated: number): 
     return startsAt > start && (startsAt > known.receivedAt || startsAt - start > STARTS_APART_MS);
   };
   // In a truncated payload, new alerts may simply have pushed the known ones out.
-  const mayHideKnown = truncated > 0 && !told.alerts.some(({ fingerprint }) => starts.has(fingerprint));
-  return told.alerts.every(isNew) && !mayHideKnown;
+  const mayHideKnown = truncated > 0 && !incoming.alerts.some(({ fingerprint }) => starts.has(fingerprint));
+  return incoming.alerts.every(isNew) && !mayHideKnown;
 }
 
 /**
  * Fills up a truncated payload with alerts that were firing before, newest first, and counts the rest as not shown.
  * Alertmanager derives the status from the listed alerts only, so a truncated group is never treated as resolved.
  */
-function withTruncated(told: AlertGroup, before: readonly AlertFact[], truncated: number): AlertGroup {
-  if (truncated === 0) return told;
+function withTruncated(incoming: AlertGroup, before: readonly AlertFact[], truncated: number): AlertGroup {
+  if (truncated === 0) return incoming;
   // The others probably ended with the listed ones, so they are not shown as firing.
-  if (told.status === "resolved") return { ...told, status: "firing", notShown: truncated };
-  const listed = startsOf(told);
+  if (incoming.status === "resolved") return { ...incoming, status: "firing", notShown: truncated };
+  const listed = startsOf(incoming);
   const kept = firingOf(before)
     .filter(({ fingerprint }) => !listed.has(fingerprint))
     .toSorted((left, right) => right.startsAt - left.startsAt)
-    .slice(0, Math.min(truncated, MOST_ALERTS - told.alerts.length));
-  const alerts = [...told.alerts, ...kept];
+    .slice(0, Math.min(truncated, MOST_ALERTS - incoming.alerts.length));
+  const alerts = [...incoming.alerts, ...kept];
   const startsAt = Math.min(...alerts.map((alert) => alert.startsAt));
-  return { ...told, alerts, startsAt, notShown: truncated - kept.length };
+  return { ...incoming, alerts, startsAt, notShown: truncated - kept.length };
 }
 
 function startsOf({ alerts }: AlertGroup): ReadonlyMap<string, number> {

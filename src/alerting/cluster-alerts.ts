@@ -17,14 +17,16 @@ export function mergeAlerts(
     answer.status === "fulfilled" ? answer.value : undefined,
   );
   // Alertmanager's own list is newer than what it has sent. Prometheus has no summaries, so it only adds to them.
-  const told = listed ?? received ?? [];
+  const fromAlertmanager = listed ?? received ?? [];
   const isOurs = (alert: Placed): boolean =>
     alert.cluster === undefined ? alert.name.startsWith("Sealwatch") : alert.cluster === cluster;
   const added = (evaluated ?? []).filter(
-    ({ name, node }) => !told.some((each) => isOurs(each) && each.name === name && each.node === node),
+    ({ name, node }) => !fromAlertmanager.some((each) => isOurs(each) && each.name === name && each.node === node),
   );
   const distinct = new Map(
-    [...told, ...added].filter(isOurs).map((alert) => [`${alert.name} ${alert.node} ${alert.summary}`, alert]),
+    [...fromAlertmanager, ...added]
+      .filter(isOurs)
+      .map((alert) => [`${alert.name} ${alert.node} ${alert.summary}`, alert]),
   );
   const failed = answers.find((answer) => answer.status === "rejected");
   const isCurrent = listed !== undefined || evaluated !== undefined;

@@ -29,8 +29,8 @@ export async function raiseAlerts({ store, judgement, urgent, unsilenced }: Rais
   const open = firing.filter((group) => isOwnGroup(group, judgement.cluster)).map(({ key }) => key);
   const changed = new Map<string, AlertGroup>();
   for (const key of new Set([...added.keys(), ...open])) {
-    await store.put(groupOf(key, added.get(key) ?? [], judgement.at), (known, told) => {
-      const next = followGroup(known, told, judgement);
+    await store.put(groupOf(key, added.get(key) ?? [], judgement.at), (known, incoming) => {
+      const next = followGroup(known, incoming, judgement);
       if (next !== known) changed.set(key, next);
       return next;
     });
@@ -104,29 +104,29 @@ function followAlert(alert: AlertFact, judgement: Judgement): AlertFact {
  * Adds a notification's alerts to the cards that sealwatch has posted for them, whatever Alertmanager groups by.
  * Returns the rest of the notification, or undefined if nothing is left.
  */
-export async function joinOwnAlerts(store: AlertStore, told: AlertGroup): Promise<AlertGroup | undefined> {
+export async function joinOwnAlerts(store: AlertStore, incoming: AlertGroup): Promise<AlertGroup | undefined> {
   // An alert that has a card of its own must also end there.
-  const shown = (await store.get(told.key))?.alerts.filter(({ status }) => status === "firing");
+  const shown = (await store.get(incoming.key))?.alerts.filter(({ status }) => status === "firing");
   const staying = new Set(shown?.map(({ fingerprint }) => fingerprint));
-  const free = told.alerts.filter(({ fingerprint }) => !staying.has(fingerprint));
+  const free = incoming.alerts.filter(({ fingerprint }) => !staying.has(fingerprint));
   const joined = new Set<AlertFact>();
   for (const [key, alerts] of Map.groupBy(free, keyOf)) {
     const group = await store.get(key);
     if (group === undefined) continue;
-    const recent = group.alerts.filter(({ endsAt = Infinity }) => told.receivedAt - endsAt < TRAILS_MS);
+    const recent = group.alerts.filter(({ endsAt = Infinity }) => incoming.receivedAt - endsAt < TRAILS_MS);
     for (const alert of alerts) if (recent.some((own) => isSameTrouble(own, alert))) joined.add(alert);
     await store.put(group, (known = group) => withJoined(known, alerts));
   }
-  if (joined.size === 0) return told;
-  const rest = told.alerts.filter((alert) => !joined.has(alert));
-  return rest.length === 0 ? undefined : groupOf(told.key, rest, told.receivedAt);
+  if (joined.size === 0) return incoming;
+  const rest = incoming.alerts.filter((alert) => !joined.has(alert));
+  return rest.length === 0 ? undefined : groupOf(incoming.key, rest, incoming.receivedAt);
 }
 
 /** Takes over Alertmanager's further labels and its link. */
-function withJoined(group: AlertGroup, told: readonly AlertFact[]): AlertGroup {
+function withJoined(group: AlertGroup, incoming: readonly AlertFact[]): AlertGroup {
   const alerts = group.alerts.map((alert) => {
     const { own, status, labels, annotations } = alert;
-    const same = told.find((each) => each.status === "firing" && isSameTrouble(alert, each));
+    const same = incoming.find((each) => each.status === "firing" && isSameTrouble(alert, each));
     if (same === undefined || own === undefined || own.isJoined === true || status === "resolved") return alert;
     const { vault_node: _node, ...further } = same.labels;
     return {

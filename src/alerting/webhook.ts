@@ -107,7 +107,7 @@ function receive({ store, clock, onGroup, hasOwnAlerts, refuse, logger = silentL
     if (truncatedAlerts > 0) logger.warn("alert group was truncated by max_alerts", { truncated: truncatedAlerts });
     const whole = toAlertGroup(parsed.data, receivedAt);
     const group = hasOwnAlerts === true ? await joinOwnAlerts(store, whole) : whole;
-    if (group !== undefined) await store.put(group, (known, told) => nextGroup(known, told, truncatedAlerts));
+    if (group !== undefined) await store.put(group, (known, incoming) => nextGroup(known, incoming, truncatedAlerts));
     response.json({ stored: true, alerts: whole.alerts.length });
     if (group !== undefined) await notify({ store, onGroup, logger }, group);
   };
@@ -138,7 +138,7 @@ function answerError({ refuse, logger = silentLogger }: Parts): ErrorRequestHand
     else {
       const { reason, message } = toFailure(error);
       logger.error("alert group was not stored", { reason, why: message });
-      // Only an authenticated sender is told the cause.
+      // Only an authenticated sender sees the cause.
       const why = response.locals["isAlertmanager"] === true ? message : "see sealwatch's log";
       response.status(503).json({ error: `cannot store the alerts: ${why}; Alertmanager will try again` });
     }

@@ -35,7 +35,7 @@ export async function cachedCatalog(
   return catalog;
 }
 
-/** Hashes all that the catalog is made of. Undefined if something cannot be read: the validation tells what. */
+/** Hashes all of the catalog's inputs. Undefined if one is unreadable; the validation reports which. */
 async function fingerprintOf(settings: Configured): Promise<string | undefined> {
   const { directory = builtinRunbooks, directories: added = [] } = settings.config.runbooks;
   const listing = await listFolders({ directory, added });

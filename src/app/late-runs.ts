@@ -32,7 +32,7 @@ export function createLateRuns(watching: Watching, holder: string): LateRuns {
     const runs = await load();
     isBegun = true;
     await runs.begin();
-    await tellAlerts({ runs, alerts: store.store.alerts, logger });
+    await syncAlertStatus({ runs, alerts: store.store.alerts, logger });
     return runs;
   });
   const isAnyOpen = async (): Promise<boolean> => (await store.store.runs.list({ open: true, limit: 1 })).length > 0;
@@ -80,7 +80,7 @@ async function loadRuns({ config, env, logger, reloadable, ...watching }: Watchi
   );
 }
 
-type TellAlertsParts = {
+type AlertSyncDependencies = {
   readonly runs: Pick<RunService, "list" | "noteAlert">;
   readonly alerts: Pick<AlertStore, "get">;
   readonly logger: Logger;
@@ -92,7 +92,7 @@ const MOST_OPEN_RUNS = 10_000;
  * Passes each open run the current status of its alert. A process may have died after it stored Alertmanager's
  * notification and before it notified the run.
  */
-export async function tellAlerts({ runs, alerts, logger }: TellAlertsParts): Promise<void> {
+export async function syncAlertStatus({ runs, alerts, logger }: AlertSyncDependencies): Promise<void> {
   try {
     for (const { run } of await runs.list({ open: true, limit: MOST_OPEN_RUNS })) {
       const { alertGroup } = run.origin;

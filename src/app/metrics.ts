@@ -37,7 +37,7 @@ type ExporterOptions = {
   readonly gauges: readonly (SelfGauge | SelfList)[];
   /** More of sealwatch's own metrics, read at every scrape. Must never reject. */
   readonly families?: () => Promise<readonly ExposedFamily[]>;
-  /** Is told what each scrape of whole clusters found. */
+  /** Receives the outcomes of each scrape of whole clusters. */
   readonly observe?: (outcomes: readonly Outcome[]) => void;
   readonly logger: Logger;
 };
@@ -62,7 +62,7 @@ export function createExporter(options: ExporterOptions): Exporter {
     revision: packageRevision(),
     gauges,
   });
-  const told: Self = {
+  const selfMetrics: Self = {
     families: async () => [...(await self.families()), ...((await families?.()) ?? [])],
   };
   return {
@@ -71,7 +71,7 @@ export function createExporter(options: ExporterOptions): Exporter {
         setup,
         clock: systemClock,
         timers: systemTimers,
-        self: told,
+        self: selfMetrics,
         recorder,
         history,
         observe,

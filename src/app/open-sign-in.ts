@@ -89,7 +89,7 @@ function logged(proxy: NonNullable<SignIn["proxy"]>, logger: Logger): NonNullabl
     });
 }
 
-/** The sign-in may succeed without the endpoint, and then nothing else tells its failure. */
+/** The sign-in may succeed without the endpoint, and then nothing else reports its failure. */
 function warning(readUserinfo: ReadUserinfo, logger: Logger): ReadUserinfo {
   return async () =>
     await readUserinfo().catch((error: unknown) => {

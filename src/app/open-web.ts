@@ -2,7 +2,7 @@ import express, { type Request, type RequestHandler, type Router } from "express
 import { registryFor } from "../actions/registry.ts";
 import { readFiringAlerts } from "../alerting/firing-alerts.ts";
 import { channelOf } from "../config/sections/slack.ts";
-import { tellCluster } from "../diagnosis/told-cluster.ts";
+import { buildStatusView } from "../diagnosis/status-view.ts";
 import { usedCollectors } from "../exporter/modules.ts";
 import { onceItWorks } from "../lib/cache.ts";
 import { siteOf, type Site } from "../lib/site.ts";
@@ -72,7 +72,7 @@ function sourcesOf(served: Served): Sources {
     summaries: registryFor(config.calls),
     files: reloadable.runbooks,
     clusters: () => clusters.all,
-    look: async (cluster) => tellCluster(await look(cluster, new AbortController())),
+    look: async (cluster) => buildStatusView(await look(cluster, new AbortController())),
     measure: createMeasure({
       vitals,
       collectors: () => {

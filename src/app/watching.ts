@@ -114,9 +114,9 @@ export function openWatching(options: WatchingOptions): Watching {
     recorder,
     gauges: selfGauges(reloadable, schedules),
     families: async () => {
-      const told = await Promise.all([runMetrics.families(store.store), slackMetrics?.families(bot.slack) ?? []]);
+      const collected = await Promise.all([runMetrics.families(store.store), slackMetrics?.families(bot.slack) ?? []]);
       const taken = snapshotFamilies(snapshots.agents?.states() ?? []);
-      return [partFamily(parts.status()), ...scheduleFamilies(schedules.states), ...taken, ...told.flat()];
+      return [partFamily(parts.status()), ...scheduleFamilies(schedules.states), ...taken, ...collected.flat()];
     },
     logger,
   });

@@ -4,7 +4,7 @@ import { suggestion } from "../lib/nearest.ts";
 import { whyMissing } from "../runbook/broken-runbook.ts";
 import { changesSomething } from "../runbook/steps.ts";
 import { flatten, flowOf } from "../runs/engine/flow.ts";
-import { tellRun } from "./tell-run.ts";
+import { describeRun } from "./describe-run.ts";
 import { defineTool, type Reach } from "./tool.ts";
 
 export const Name = z.string().max(200);
@@ -23,18 +23,18 @@ const clusters = defineTool({
         all.map((each) => each.name),
       )}`;
     const looks = wanted.map(async (cluster) => {
-      const told = await reach.look(cluster);
-      const measures = await reach.measure?.(cluster, told);
+      const view = await reach.look(cluster);
+      const measures = await reach.measure?.(cluster, view);
       const vitals = measures?.vitals.map(({ title, unit, value, why }) => ({
         title,
         unit,
         value: value ?? `not known: ${why}`,
       }));
       return {
-        ...told,
-        at: toIso(told.at),
+        ...view,
+        at: toIso(view.at),
         // Clients read why a node is unreachable from its `state`.
-        nodes: told.nodes.map(({ contact, ...node }) => ({ ...node, state: contact ?? node.state })),
+        nodes: view.nodes.map(({ contact, ...node }) => ({ ...node, state: contact ?? node.state })),
         vitals: vitals ?? NO_EXPORTER,
         backups: measures?.backups ?? NO_EXPORTER,
       };
@@ -82,7 +82,9 @@ const run = defineTool({
   input: z.strictObject({ id: Name }),
   answer: async (reach, { id }) => {
     const loaded = await reach.runs.get(id);
-    return loaded === undefined ? "there is no such run; the tool runs lists them" : tellRun(loaded, reach.publicUrl);
+    return loaded === undefined
+      ? "there is no such run; the tool runs lists them"
+      : describeRun(loaded, reach.publicUrl);
   },
 });
 
@@ -107,14 +109,14 @@ const runbook = defineTool({
     if (entry === undefined) return whyNoRunbook(reach, id);
     const { title, meaning, impact, verify, escalate, rollback, departs, inputs } = entry.runbook;
     const { summary, steps, ends } = flowOf(entry, reach.summaries);
-    const told = flatten(steps).map(({ number, title: step, onlyIf, does, gate }) => ({
+    const stepViews = flatten(steps).map(({ number, title: step, onlyIf, does, gate }) => ({
       number,
       step,
       onlyIf,
       does,
       gate: gate?.says,
     }));
-    return { id, title, meaning, impact, verify, escalate, rollback, departs, inputs, summary, steps: told, ends };
+    return { id, title, meaning, impact, verify, escalate, rollback, departs, inputs, summary, steps: stepViews, ends };
   },
 });
 

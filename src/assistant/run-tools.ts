@@ -7,7 +7,7 @@ import { viewRun } from "../runs/engine/view.ts";
 import type { RunAnswer, StartRequest } from "../runs/runner/ports.ts";
 import { prepareStart, startCommands } from "../web/prepare-start.ts";
 import { Name, whyNoRunbook } from "./reading-tools.ts";
-import { tellRun } from "./tell-run.ts";
+import { describeRun } from "./describe-run.ts";
 import { defineTool, type Reach } from "./tool.ts";
 
 const Input = z.strictObject({
@@ -72,7 +72,7 @@ async function startAndFollow(reach: Reach, request: Omit<StartRequest, "origin"
   for (let waitedMs = 0; ; waitedMs += POLL_MS) {
     const loaded = await reach.runs.get(answer.runId);
     if (loaded === undefined) return "the run was started, and cannot be found";
-    if (viewRun(loaded.run).state !== "running" || waitedMs >= FOLLOW_MS) return tellRun(loaded, reach.publicUrl);
+    if (viewRun(loaded.run).state !== "running" || waitedMs >= FOLLOW_MS) return describeRun(loaded, reach.publicUrl);
     await wait(POLL_MS, reach.timers);
   }
 }

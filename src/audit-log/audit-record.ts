@@ -166,10 +166,10 @@ export function parseWhole(text: string): object | undefined {
 /** The caller. In the response to a login, `auth` is the new token, and the caller had none. */
 function actorOf({ type, auth, request, response }: Line): NamedToken {
   const asked = short(request?.client_token_accessor);
-  const told = tokenOf(auth);
-  if (asked !== "") return told.accessor === asked ? told : { accessor: asked, displayName: "", entityId: "" };
+  const logged = tokenOf(auth);
+  if (asked !== "") return logged.accessor === asked ? logged : { accessor: asked, displayName: "", entityId: "" };
   const login = type === "response" && response?.auth !== undefined && response.auth !== null;
-  return login ? NO_TOKEN : told;
+  return login ? NO_TOKEN : logged;
 }
 
 function clientTokensOf({ auth, request, response }: Line): readonly string[] {
@@ -195,8 +195,8 @@ function tokenOf(auth: Auth | null | undefined): NamedToken {
 }
 
 function mountOf({ request }: Line, namespace: string, path: string): string {
-  const told = short(request?.mount_point);
-  return told === "" ? short(namespace + (path.slice(0, path.indexOf("/") + 1) || path)) : told;
+  const logged = short(request?.mount_point);
+  return logged === "" ? short(namespace + (path.slice(0, path.indexOf("/") + 1) || path)) : logged;
 }
 
 function short(value: unknown): string {

@@ -49,7 +49,7 @@ function findingsOf(objects: readonly BackupObject[], forms: readonly (Form | un
   const doubts = new Map<string, Doubt>();
   for (const [index, { name }] of objects.entries()) {
     const form = forms[index];
-    // Without an ending, nothing but its content tells a log from a backup.
+    // Without a suffix, only the content distinguishes a log from a backup.
     const flaw = flawOf(form, forms.includes("whole") || (form === "text" && suffix === ""));
     if (flaw !== undefined) flaws.set(name, flaw);
     else if (form === undefined || form === "denied") doubts.set(name, "unreadable");

@@ -53,7 +53,7 @@ export type Ignored = {
 
 /** What the maker of backups says of itself. No file was seen, so there is no size, count or content. */
 export type BackupReport = {
-  /** In Unix milliseconds. `unknown`: the last attempt failed, and the maker tells nothing of earlier ones. */
+  /** In Unix milliseconds. `unknown`: the last attempt failed, and the job reports nothing about earlier ones. */
   readonly lastSuccess: number | "never" | "unknown";
   /** Why no newer success is to be expected. `text` is for people, and may quote the server. */
   readonly trouble?: { readonly reason: "failed" | "suspended"; readonly text: string };

@@ -24,7 +24,7 @@ export type BackupStorage = {
    * What `content` throws is thrown unchanged.
    */
   readonly write: (key: string, content: AsyncIterable<Uint8Array>, options: Options) => Promise<void>;
-  /** Absent where only a write would tell. */
+  /** Absent if only a write could check it. */
   readonly checkWritable?: (options: Options) => Promise<void>;
   /** Makes `key` stand for `target`, in one step and whatever it was before: a link, or a copy that the server makes. */
   readonly point: (key: string, target: string, options: Options) => Promise<void>;

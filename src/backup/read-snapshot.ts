@@ -13,7 +13,7 @@ export type { SnapshotSeal } from "./snapshot/state.ts";
 
 export type ReadSnapshot = SnapshotFacts & { readonly bytes: number; readonly sha256: string };
 
-/** A fact that the file does not tell is absent. */
+/** A fact that the file does not contain is absent. */
 type SnapshotFacts = StateFacts & {
   /** The snapshot contains everything up to this raft index. */
   readonly index: number;
@@ -84,7 +84,7 @@ async function readArchive(archive: ByteReader): Promise<SnapshotFacts> {
 /** Limits what is unpacked of a gzip of something else, to see whether the gzip itself is broken. */
 const MAX_FOREIGN_BYTES = 1024 * 1024;
 
-/** Tells a gzip of something else from a snapshot, even from one whose start is damaged. */
+/** Distinguishes a gzip of something else from a snapshot, even from one whose start is damaged. */
 async function requireSnapshotStart(archive: ByteReader): Promise<void> {
   const start = await archive.peek(4 * BLOCK);
   if (start.length === 0) throw new NotWhole("empty", "its gzip is empty");

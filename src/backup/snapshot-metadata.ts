@@ -35,7 +35,7 @@ const SnapshotMetadata = z.object({
 });
 export type SnapshotMetadata = Readonly<z.infer<typeof SnapshotMetadata>>;
 
-/** What the snapshot itself does not tell. */
+/** The facts that the snapshot itself does not contain. */
 export type SnapshotOrigin = Pick<SnapshotMetadata, "cluster" | "clusterId" | "node" | "product" | "version"> & {
   readonly takenAt: Timestamp;
 };

@@ -53,7 +53,7 @@ type WatchOptions = Omit<BackupWatch, "destination" | "state" | "start" | "listN
   readonly logger?: Logger;
 };
 
-/** A slower destination counts as failed, because it cannot be told from one that hangs. */
+/** A slower destination counts as failed, because it cannot be distinguished from one that hangs. */
 const LISTING_TIMEOUT_MS = 120_000;
 
 /** Longest pause after a failure, so that a single hiccup does not last the 15 minutes that fire VaultBackupStale. */

@@ -38,7 +38,7 @@ function isElsewhere(cluster: WithKubernetes): boolean {
   return namespaces.length > 0 && !namespaces.includes(cluster.kubernetes?.namespace ?? "");
 }
 
-/** As far as discovery, or addresses like `POD.SERVICE.NAMESPACE.svc`, tell. */
+/** The namespaces named by discovery, or by addresses like `POD.SERVICE.NAMESPACE.svc`. */
 function namespacesOf({ nodes = [], discovery }: WithKubernetes): readonly string[] {
   const listed = nodes.flatMap(({ address }) => /\/\/[\w-]+-\d+[.][\w-]+[.]([\w-]+)[.]svc\b/u.exec(address)?.[1] ?? []);
   return discovery?.type === "kubernetes" ? [discovery.namespace, ...listed] : listed;

@@ -17,9 +17,9 @@ export type Alerting = AsyncDisposable & {
   readonly samples: () => readonly PageSample[];
 };
 
-/** What was last told of each alert in each cluster, and the last scrape. */
+/** The last notification for each alert in each cluster, and the last scrape. */
 type Known = {
-  readonly groups: Map<string, { readonly startsAt: string; readonly told: string }>;
+  readonly groups: Map<string, { readonly startsAt: string; readonly serialized: string }>;
   samples: readonly PageSample[];
 };
 
@@ -57,17 +57,17 @@ async function look(
   for (const rule of demoRules)
     for (const cluster of clusters) {
       const firing = rule.firing(known.samples, earlier).filter((labels) => labels["vault_cluster"] === cluster);
-      const told = JSON.stringify(firing);
+      const serialized = JSON.stringify(firing);
       const before = known.groups.get(`${rule.alert} ${cluster}`);
-      if (told === (before?.told ?? "[]")) continue;
-      const startsAt = before === undefined || before.told === "[]" ? new Date().toISOString() : before.startsAt;
-      const gone = firing.length === 0 ? (JSON.parse(before?.told ?? "[]") as Firing) : [];
-      await tell({ address, token, signal }, payload({ rule, address: externalUrl, startsAt }, firing, gone));
-      known.groups.set(`${rule.alert} ${cluster}`, { startsAt, told });
+      if (serialized === (before?.serialized ?? "[]")) continue;
+      const startsAt = before === undefined || before.serialized === "[]" ? new Date().toISOString() : before.startsAt;
+      const gone = firing.length === 0 ? (JSON.parse(before?.serialized ?? "[]") as Firing) : [];
+      await notify({ address, token, signal }, payload({ rule, address: externalUrl, startsAt }, firing, gone));
+      known.groups.set(`${rule.alert} ${cluster}`, { startsAt, serialized });
     }
 }
 
-async function tell(
+async function notify(
   { address, token, signal }: { address: string; token: string; signal: AbortSignal },
   body: unknown,
 ): Promise<void> {

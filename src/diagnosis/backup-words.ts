@@ -15,24 +15,27 @@ const FLAWS: Readonly<Record<Flaw, string>> = {
 };
 
 /** Follows the object's name. */
-export function tellFlaw({ flaw, damage }: BrokenBackup): string {
+export function describeFlaw({ flaw, damage }: BrokenBackup): string {
   return damage === undefined ? FLAWS[flaw] : `${FLAWS[flaw]} (${damage.why})`;
 }
 
 /** The newest object, if it does not count but is too young to be called broken. */
-export function tellUnfinished({ brokenSince: [newest] = [] }: VerifiedListing, now: Timestamp): string | undefined {
+export function describeUnfinished(
+  { brokenSince: [newest] = [] }: VerifiedListing,
+  now: Timestamp,
+): string | undefined {
   if (newest === undefined || !mayBeUnfinished(newest, now)) return undefined;
-  return `${newest.name} does not count: it ${tellFlaw(newest)}, or is still being written`;
+  return `${newest.name} does not count: it ${describeFlaw(newest)}, or is still being written`;
 }
 
 /** What a full read of the newest backup has shown. Undefined where nothing is verified. */
-export function tellVerification(
+export function describeVerification(
   { verification, doubt }: VerifiedListing,
   committedIndex: number | undefined,
 ): string | undefined {
   if (verification?.result === "verified") {
     const { index, seal } = verification;
-    return `verified, ${tellRisk(committedIndex, index)}${seal === undefined ? "" : `, needs ${tellSeal(seal)}`}`;
+    return `verified, ${describeWritesAtRisk(committedIndex, index)}${seal === undefined ? "" : `, needs ${describeSnapshotSeal(seal)}`}`;
   }
   if (verification !== undefined && "why" in verification) return `unverified: ${verification.why}`;
   if (doubt === "archived") return "unverified: it is archived";
@@ -41,19 +44,19 @@ export function tellVerification(
   return verification === undefined ? undefined : "not verified yet";
 }
 
-function tellRisk(committedIndex: number | undefined, index: number): string {
+function describeWritesAtRisk(committedIndex: number | undefined, index: number): string {
   if (committedIndex === undefined) return `raft index ${index} (the cluster's is not known)`;
   const writes = writesAtRisk(committedIndex, index);
   if (writes !== undefined) return `${writes} write${writes === 1 ? "" : "s"} at risk`;
   return `raft index ${index} (ahead of the cluster's ${committedIndex}: it may be another cluster's)`;
 }
 
-function tellSeal({ type, keyId, shares, threshold }: SnapshotSeal): string {
+function describeSnapshotSeal({ type, keyId, shares, threshold }: SnapshotSeal): string {
   if (type === "shamir") return threshold === undefined ? "key shares" : `${threshold} of ${shares} key shares`;
   return keyId === undefined ? `the ${type} seal` : `the ${type} seal (key ${keyId})`;
 }
 
-export function tellLastDrill(last: NonNullable<LastDrill>, now: Timestamp): string {
+export function describeLastDrill(last: NonNullable<LastDrill>, now: Timestamp): string {
   if (last === "never") return "never restored in a drill";
   const age = formatDuration(Math.max(0, now - last.startedAt));
   return last.passed

@@ -8,7 +8,7 @@ import type { CallOptions } from "../vault/call.ts";
 import type { Product } from "../vault/cluster.ts";
 import { DR_SECONDARY, isDrSecondary } from "../vault/endpoints/health.ts";
 import { callBudget } from "./call-budget.ts";
-import type { Dated, Fact, FactReads, SlowRead, Told } from "./fact.ts";
+import type { Dated, Fact, FactReads, SlowRead, Reading } from "./fact.ts";
 import { FACTS, type FactName } from "./facts/index.ts";
 import type { Operations } from "./facts/operations.ts";
 import type { Progress } from "./facts/progress.ts";
@@ -34,7 +34,7 @@ export type Diagnosis = {
   /** Never throws: what cannot be read is reported as unknown. */
   readonly look: (reads: Reads) => Promise<Judgement>;
   readonly lastProgress: LastProgress;
-  /** The storage and the members as they were last told. Makes no request. */
+  /** The storage and the members as they were last reported. Makes no request. */
   readonly lastLayout: (cluster: string) => Promise<Pick<Seen["last"], "layout" | "members" | "raftHistory">>;
   /** The seals on purpose and the upgrade that the last look found. Makes no request. */
   readonly lastOperations: (cluster: string) => Promise<Operations | undefined>;
@@ -129,7 +129,7 @@ export function createDiagnosisMemory(): DiagnosisMemory {
   return { load: (cluster) => held.get(cluster), save: (cluster, memory) => void held.set(cluster, memory) };
 }
 
-type Denial = { readonly at: Timestamp; readonly untold: Failure };
+type Denial = { readonly at: Timestamp; readonly unknown: Failure };
 type Remembered = {
   readonly before: Memory | undefined;
   readonly denials: Map<string, Denial>;
@@ -137,64 +137,68 @@ type Remembered = {
 
 /** A fact that is late is unknown. It must not take the others with it: time runs out exactly when a node hangs. */
 async function readFacts(reads: FactReads, remembered: Remembered): Promise<Seen["facts"]> {
-  const told = new Map<FactName, Told<unknown>>(NAMES.map((name) => [name, { untold: NO_TIME_LEFT }]));
-  const reading = NAMES.map(async (name) => told.set(name, await readFact(name, reads, remembered)));
+  const readings = new Map<FactName, Reading<unknown>>(NAMES.map((name) => [name, { unknown: NO_TIME_LEFT }]));
+  const reading = NAMES.map(async (name) => readings.set(name, await readFact(name, reads, remembered)));
   await endsInTime(Promise.all(reading), { signal: reads.signal });
-  return Object.fromEntries(told) as Seen["facts"];
+  return Object.fromEntries(readings) as Seen["facts"];
 }
 
-async function readFact(name: FactName, reads: FactReads, { before, denials }: Remembered): Promise<Told<unknown>> {
+async function readFact(name: FactName, reads: FactReads, { before, denials }: Remembered): Promise<Reading<unknown>> {
   const { at } = reads.look;
   const key = `${reads.cluster.name}/${name}`;
   const isOptional = (): boolean => (FACTS[name] as Fact<unknown>).isOptional?.(before?.last[name]?.value) === true;
-  const denied = (untold: Failure): Told<unknown> =>
+  const denied = (unknown: Failure): Reading<unknown> =>
     recentValue(name, reads.look, before) ??
-    (isOptional() ? { untold: { ...untold, message: "not permitted" }, reason: "not-reported" } : { untold });
+    (isOptional() ? { unknown: { ...unknown, message: "not permitted" }, reason: "not-reported" } : { unknown });
   const denial = denials.get(key);
-  if (denial !== undefined && at >= denial.at && at - denial.at < RETRY_DENIED_MS) return denied(denial.untold);
+  if (denial !== undefined && at >= denial.at && at - denial.at < RETRY_DENIED_MS) return denied(denial.unknown);
   const fact = FACTS[name] as Fact<unknown>;
   const skipped = whyNotRead(fact, reads);
   if (skipped !== undefined) return skipped;
   try {
-    const told = await tell(fact, reads, before?.last[name]);
+    const reading = await takeReading(fact, reads, before?.last[name]);
     denials.delete(key);
-    return told;
+    return reading;
   } catch (error) {
-    const untold = toFailure(error);
-    if (needsToken(fact) && REFUSALS.has(untold.reason) && isOnDrSecondary(reads.look))
-      return { untold: TAKES_NO_TOKEN };
-    if (untold.reason !== "denied") return ifTooOld(fact, reads.look, untold) ?? { untold };
-    denials.set(key, { at, untold });
-    return denied(untold);
+    const unknown = toFailure(error);
+    if (needsToken(fact) && REFUSALS.has(unknown.reason) && isOnDrSecondary(reads.look))
+      return { unknown: TAKES_NO_TOKEN };
+    if (unknown.reason !== "denied") return ifTooOld(fact, reads.look, unknown) ?? { unknown };
+    denials.set(key, { at, unknown });
+    return denied(unknown);
   }
 }
 
-async function tell(fact: Fact<unknown>, reads: FactReads, last: Dated<unknown> | undefined): Promise<Told<unknown>> {
+async function takeReading(
+  fact: Fact<unknown>,
+  reads: FactReads,
+  last: Dated<unknown> | undefined,
+): Promise<Reading<unknown>> {
   // In parallel, so that metrics which hang do not take the time of the fact's other reads.
   const [value, reusedFrom = Infinity] = await Promise.all([
     fact.read(reads, last),
     fact.comparesCounters && reads.nativeReusedFrom().catch(() => undefined),
   ]);
   const never = fact.whyNever?.(value);
-  if (never !== undefined) return { untold: notRead(never), reason: "not-reported" };
+  if (never !== undefined) return { unknown: notRead(never), reason: "not-reported" };
   if (fact.ages === true && last !== undefined && last.value === value) return last;
-  const told = last !== undefined && last.at >= reusedFrom ? last : { value, at: reads.look.at };
-  return fact.isFirst?.(told.value) === true ? { untold: ONE_LOOK, first: told } : told;
+  const reading = last !== undefined && last.at >= reusedFrom ? last : { value, at: reads.look.at };
+  return fact.isFirst?.(reading.value) === true ? { unknown: ONE_LOOK, first: reading } : reading;
 }
 
-function whyNotRead({ only, collector }: Fact<unknown>, { look, collectors }: FactReads): Told<never> | undefined {
+function whyNotRead({ only, collector }: Fact<unknown>, { look, collectors }: FactReads): Reading<never> | undefined {
   if (only !== undefined && isOther(only, look))
-    return { untold: notRead(`${only === "vault" ? "OpenBao" : "Vault"} does not report it`), reason: "not-reported" };
+    return { unknown: notRead(`${only === "vault" ? "OpenBao" : "Vault"} does not report it`), reason: "not-reported" };
   if (collector === undefined || collectors?.has(collector) === true) return undefined;
-  return { untold: notRead(`collector ${collector} is off`), reason: "collector-off" };
+  return { unknown: notRead(`collector ${collector} is off`), reason: "collector-off" };
 }
 
-function ifTooOld({ since = "" }: Fact<unknown>, { nodes }: Look, { reason }: Failure): Told<never> | undefined {
+function ifTooOld({ since = "" }: Fact<unknown>, { nodes }: Look, { reason }: Failure): Reading<never> | undefined {
   const { word } = nodes.find((node) => node.word?.state === "active") ?? nodes[0] ?? {};
   const [first, runs] = [parseVersion(since), parseVersion(word?.health?.version ?? "")];
   if (reason !== "not-found" || first === undefined || runs === undefined || compareVersions(runs, first) >= 0)
     return undefined;
-  return { untold: notRead("this version does not report it"), reason: "not-reported" };
+  return { unknown: notRead("this version does not report it"), reason: "not-reported" };
 }
 
 function needsToken({ policy, collector }: Fact<unknown>): boolean {
@@ -228,8 +232,8 @@ function recentValue(
 
 function keptOf(facts: Seen["facts"]): Seen["last"] {
   return Object.fromEntries(
-    Object.entries(facts).flatMap(([name, fact]: [string, Told<unknown>]) => {
-      const kept = "untold" in fact ? fact.first : fact;
+    Object.entries(facts).flatMap(([name, fact]: [string, Reading<unknown>]) => {
+      const kept = "unknown" in fact ? fact.first : fact;
       return kept === undefined ? [] : [[name, kept]];
     }),
   );
@@ -256,7 +260,7 @@ export const SLOW_READ_TIMEOUT_MS = 45_000;
 /** An older result says nothing about the present. */
 const SLOW_READ_MAX_AGE_MS = 120_000;
 
-type Ended = { readonly at: Timestamp; readonly told: Told<unknown> };
+type Ended = { readonly at: Timestamp; readonly reading: Reading<unknown> };
 type Question = { isUnderWay: boolean; ended: Ended | undefined };
 
 /** At most one slow read per name and cluster is in flight. */
@@ -271,16 +275,16 @@ export function createSlowReads(): (cluster: string, clock: Clock) => SlowRead {
       const { ended } = question;
       return ended === undefined || cacheAge(ended.at, clock.now()) > SLOW_READ_MAX_AGE_MS
         ? undefined
-        : (ended.told as Told<T>);
+        : (ended.reading as Reading<T>);
     };
 }
 
 async function answer<T>(question: Question, ask: (call: Required<CallOptions>) => Promise<T>, clock: Clock) {
   question.isUnderWay = true;
-  const told = await ask({ timeoutMs: SLOW_READ_TIMEOUT_MS, signal: new AbortController().signal }).then(
+  const reading = await ask({ timeoutMs: SLOW_READ_TIMEOUT_MS, signal: new AbortController().signal }).then(
     (value) => ({ value, at: clock.now() }),
-    (error: unknown) => ({ untold: toFailure(error) }),
+    (error: unknown) => ({ unknown: toFailure(error) }),
   );
-  question.ended = { at: clock.now(), told };
+  question.ended = { at: clock.now(), reading };
   question.isUnderWay = false;
 }

@@ -22,10 +22,10 @@ export type UnknownReason =
   | "collector-off";
 
 /** A fact's value at this look, or why there is none. A missing value means unknown, NEVER healthy. */
-export type Told<T> =
+export type Reading<T> =
   | Dated<T>
   | {
-      readonly untold: Failure;
+      readonly unknown: Failure;
       /** The baseline for the next look, if one look is not enough. */
       readonly first?: Dated<T>;
       readonly reason?: Extract<UnknownReason, "not-reported" | "collector-off">;
@@ -35,7 +35,7 @@ export type Told<T> =
  * Starts a read that may take longer than a look, without waiting for it. Returns the result of the previous read of
  * this name, or undefined until the first has ended.
  */
-export type SlowRead = <T>(name: string, ask: (call: Required<CallOptions>) => Promise<T>) => Told<T> | undefined;
+export type SlowRead = <T>(name: string, ask: (call: Required<CallOptions>) => Promise<T>) => Reading<T> | undefined;
 
 /** What a fact can use: the nodes' answers at this look, and further reads. */
 export type FactReads = Reads & {

@@ -48,13 +48,13 @@ async function askThroughStandbys(reads: Reads, { nodes }: Look, lead: Named): P
     const answer = await askThrough(reads, standby);
     return answer === undefined || (await hasNewLeader(reads, standby, viewOf(nodes, name))) ? undefined : answer;
   };
-  const [told, responsive] = await Promise.all([
+  const [results, responsive] = await Promise.all([
     Promise.all(standbys.map(ask)),
     Promise.all(standbys.map(async (name) => await isResponsive(reads.cluster.node(name), callBudget(reads, 0.1)))),
   ]);
-  const serving = standbys.filter((_name, index) => told[index] === "serves");
+  const serving = standbys.filter((_name, index) => results[index] === "serves");
   if (serving.length > 0) return { ...lead, hearing: serving, throughStandby: "serves" };
-  if (told.includes("answers")) return { ...lead, throughStandby: "answers" };
+  if (results.includes("answers")) return { ...lead, throughStandby: "answers" };
   return standbys.length === 0 || responsive.includes(true) ? lead : { by: "unknown" };
 }
 

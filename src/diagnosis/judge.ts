@@ -38,8 +38,8 @@ export function judge(
   const members = seen.nodes.filter(({ name }) => !topology.nonMembers.includes(name));
   const since = before === undefined || Math.abs(seen.at - before.at) > SAME_TROUBLE_MS ? {} : before.since;
   const verdicts = problems.map((problem) => ({ problem, ...examine(problem, seen) }));
-  const unknown = verdicts.flatMap(({ problem: { name }, untold }) =>
-    untold === undefined ? [] : [{ name, ...untold }],
+  const unknown = verdicts.flatMap(({ problem: { name }, unknown: gap }) =>
+    gap === undefined ? [] : [{ name, ...gap }],
   );
   const found = verdicts
     .flatMap(({ problem, findings }) => findings.map((finding) => toFound(problem, finding, { seen, since })))
@@ -79,24 +79,24 @@ export function judge(
 
 type Verdict = {
   readonly findings: readonly Finding[];
-  readonly untold?: Omit<UnknownProblem, "name"> | undefined;
+  readonly unknown?: Omit<UnknownProblem, "name"> | undefined;
 };
 
 function examine(problem: Problem, seen: Seen): Verdict {
-  const told: Partial<Record<FactName, unknown>> = {};
+  const values: Partial<Record<FactName, unknown>> = {};
   for (const name of problem.needs) {
     const fact = seen.facts[name];
-    if ("untold" in fact) {
+    if ("unknown" in fact) {
       const reason = fact.first === undefined ? fact.reason : "needs-second-poll";
-      return { findings: [], untold: { ...explainUnknown(fact.untold), ...(reason && { reason }) } };
+      return { findings: [], unknown: { ...explainUnknown(fact.unknown), ...(reason && { reason }) } };
     }
-    told[name] = fact.value;
+    values[name] = fact.value;
   }
-  const findings = problem.find({ ...seen, ...(told as Facts) });
+  const findings = problem.find({ ...seen, ...(values as Facts) });
   if (findings.length > 0) return { findings };
   const why = problem.doubt?.(seen);
   const doubt = why === undefined ? undefined : explainUnknown(why);
-  return { findings, untold: explainMissing(seen.last.missingMetrics?.value, problem.metrics) ?? doubt };
+  return { findings, unknown: explainMissing(seen.last.missingMetrics?.value, problem.metrics) ?? doubt };
 }
 
 function explainUnknown(cause: Failure | string): Omit<UnknownProblem, "name"> {

@@ -114,6 +114,6 @@ function mayLeadSlowly(nodes: readonly NodeView[]): boolean {
 
 /** A node whose process is not running counts as heard from: we know that it does not lead. */
 function areMostHeard(nodes: readonly NodeView[]): boolean {
-  const told = nodes.filter(({ contact }) => contact === "answers" || contact === "closed").length;
-  return told > nodes.length / 2;
+  const known = nodes.filter(({ contact }) => contact === "answers" || contact === "closed").length;
+  return known > nodes.length / 2;
 }

@@ -35,7 +35,7 @@ function needsSecondLook({ problems, unknown, nodes }: Judgement): boolean {
   return unknown.some(({ reason }) => reason === "needs-second-poll") || (isQuick && isSudden);
 }
 
-/** The read that tells slow from blocked is still under way. Only what is blocked justifies SIGKILL. */
+/** The read that distinguishes slow from blocked is still running. Only a blocked node justifies SIGKILL. */
 function mayBeOnlySlow({ problems, auditing, nodes }: Judgement): boolean {
   const isWaiting = auditing !== undefined && "value" in auditing && auditing.value.answer === "waits";
   const hasTimeouts = nodes.some(({ refusals }) => refusals.some(({ reason }) => reason === "timeout"));

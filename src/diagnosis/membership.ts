@@ -1,7 +1,7 @@
-import type { Told } from "./fact.ts";
+import type { Reading } from "./fact.ts";
 import type { Member } from "./facts/members.ts";
 
-type Listing = { readonly facts: { readonly members: Told<readonly Member[]> } };
+type Listing = { readonly facts: { readonly members: Reading<readonly Member[]> } };
 
 /** The node's raft member in the leader's current list; undefined if it has none or the list is unknown. */
 export function memberOf({ facts }: Listing, name: string): Member | undefined {

@@ -2,7 +2,7 @@ import { ALERT_THRESHOLDS, type AlertThresholds } from "../lib/alert-thresholds.
 import type { Timestamp } from "../lib/clock.ts";
 import type { Failure } from "../lib/failure.ts";
 import { REMEDIES, type Remedy } from "../lib/remedy.ts";
-import type { Dated, Told } from "./fact.ts";
+import type { Dated, Reading } from "./fact.ts";
 import type { FactName, Facts } from "./facts/index.ts";
 import type { ExpectedMetric } from "./facts/missing-metrics.ts";
 import type { Lead } from "./lead.ts";
@@ -41,7 +41,7 @@ export type Seen = Look & {
   readonly lead: Lead;
   /** Those that differ from the defaults. */
   readonly thresholds?: Partial<AlertThresholds> | undefined;
-  readonly facts: { readonly [F in FactName]: Told<Facts[F]> };
+  readonly facts: { readonly [F in FactName]: Reading<Facts[F]> };
   readonly last: { readonly [F in FactName]?: Dated<Facts[F]> } & { readonly raftHistory?: Dated<RaftHistory> };
 };
 

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { DAY_MS } from "../lib/alert-thresholds.ts";
 import { quorum } from "../lib/raft.ts";
-import type { Dated, Told } from "./fact.ts";
+import type { Dated, Reading } from "./fact.ts";
 import type { Member } from "./facts/members.ts";
 import { isOpen } from "./facts/operations.ts";
 import { viewOf, type Lead } from "./lead.ts";
@@ -27,7 +27,7 @@ export type Rollback = z.infer<typeof Rollback>;
 
 export type Observation = Look & {
   readonly lead: Lead;
-  readonly facts: { readonly members: Told<readonly Member[]> };
+  readonly facts: { readonly members: Reading<readonly Member[]> };
   readonly last: { readonly raftHistory?: Dated<unknown> };
 };
 

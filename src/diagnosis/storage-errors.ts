@@ -11,7 +11,7 @@ type StorageErrors = {
   readonly onlyTimeouts?: boolean;
 };
 
-/** What tells a storage's error from others while the storage type is not known. */
+/** Distinguishes storage errors from others while the storage type is unknown. */
 const OF_STORAGE =
   /failed to (?:check|fetch)[\w ]* seal configuration|failed to connect to `|SQLSTATE|\/v1\/kv\/|Unexpected response code/u;
 

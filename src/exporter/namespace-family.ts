@@ -9,8 +9,8 @@ export const namespaceSealed = gauge(
   ["vault_namespace"],
 );
 
-export function namespaceFamily(told: Judgement["namespaces"]): Family {
-  const all = told !== undefined && "value" in told ? told.value.all : [];
+export function namespaceFamily(reading: Judgement["namespaces"]): Family {
+  const all = reading !== undefined && "value" in reading ? reading.value.all : [];
   const samples = all
     .filter(({ path, askedAt, isSealed }) => path !== "" && (askedAt !== undefined || isSealed === true))
     .map(({ path, isSealed }) => ({ labels: { vault_namespace: path.slice(0, -1) }, value: Number(isSealed) }));

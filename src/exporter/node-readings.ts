@@ -45,7 +45,7 @@ export function readFamily({ family, read }: Reading, probes: readonly NodeProbe
   );
 }
 
-const NOT_TOLD = "No sample if the node does not report it: Vault before 1.19, OpenBao.";
+const NOT_REPORTED_HELP = "No sample if the node does not report it: Vault before 1.19, OpenBao.";
 
 export const STATE_READINGS: readonly Reading[] = [
   reading(
@@ -93,12 +93,12 @@ export const STATE_READINGS: readonly Reading[] = [
   ),
   reading(
     "sealwatch_node_removed",
-    `1 if the node was removed from its cluster and must not come back with its data, 0 if not. ${NOT_TOLD}`,
+    `1 if the node was removed from its cluster and must not come back with its data, 0 if not. ${NOT_REPORTED_HELP}`,
     removed,
   ),
   reading(
     "sealwatch_node_ha_connection_healthy",
-    `1 if a standby hears from the active node, 0 if not. No sample for a node that is no standby. ${NOT_TOLD}`,
+    `1 if a standby hears from the active node, 0 if not. No sample for a node that is no standby. ${NOT_REPORTED_HELP}`,
     ({ health }) => (health?.statusCode === 474 ? 0 : oneIf(health?.haConnectionHealthy)),
   ),
   reading(

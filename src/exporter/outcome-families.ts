@@ -22,17 +22,17 @@ const refused = counter(
 
 export const OUTCOME_FAMILIES: readonly FamilyDeclaration[] = [successes, failures, refused];
 
-export function outcomeFamilies(told: Judgement["outcomes"]): readonly Family[] {
-  if (told === undefined || !("value" in told)) return [];
-  const shown = Object.entries(told.value.mounts)
+export function outcomeFamilies(reading: Judgement["outcomes"]): readonly Family[] {
+  if (reading === undefined || !("value" in reading)) return [];
+  const shown = Object.entries(reading.value.mounts)
     .toSorted(([, left], [, right]) => Number(fails(right)) - Number(fails(left)) || usage(right) - usage(left))
     .slice(0, MAX_MOUNTS);
   const samples = (count: "ok" | "failed") =>
-    shown.map(([key, { counts }]) => ({ labels: { mount: pathOf(told.value, key) }, value: counts[count] }));
+    shown.map(([key, { counts }]) => ({ labels: { mount: pathOf(reading.value, key) }, value: counts[count] }));
   return [
     withSamples(successes, samples("ok")),
     withSamples(failures, samples("failed")),
-    withValue(refused, told.value.refused),
+    withValue(refused, reading.value.refused),
   ];
 }
 

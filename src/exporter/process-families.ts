@@ -22,8 +22,8 @@ const READINGS: readonly (readonly [FamilyDeclaration, (process: Process) => num
 
 export const PROCESS_FAMILIES: readonly FamilyDeclaration[] = READINGS.map(([family]) => family);
 
-export function processFamilies(told: Judgement["processes"]): readonly Family[] {
-  const { leader = "", byNode = {} } = told !== undefined && "value" in told ? told.value : {};
+export function processFamilies(reading: Judgement["processes"]): readonly Family[] {
+  const { leader = "", byNode = {} } = reading !== undefined && "value" in reading ? reading.value : {};
   const process = byNode[leader];
   return READINGS.map(([family, read]) => {
     const value = process && read(process);

@@ -23,7 +23,7 @@ export type ScrapeState = {
   readonly lastSuccess: LastSuccess;
   readonly rules: RulesCache;
   readonly logFailures: (outcomes: readonly Outcome[]) => void;
-  /** Is told what each scrape of whole clusters found. */
+  /** Called with the outcomes of each scrape of whole clusters. */
   readonly observe: (outcomes: readonly Outcome[]) => void;
 };
 

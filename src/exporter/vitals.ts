@@ -88,7 +88,7 @@ export function createVitals(clock: Clock): Vitals {
     of: (cluster) =>
       RULES.flatMap((rule) => {
         const last = kept.get(`${cluster} ${rule.name}`);
-        return last !== undefined && isWithoutRaft(last.outcome) ? [] : [tell(rule, last, clock.now())];
+        return last !== undefined && isWithoutRaft(last.outcome) ? [] : [toVital(rule, last, clock.now())];
       }),
   };
 }
@@ -117,7 +117,11 @@ function hasSameCount(now: Outcome, before: Outcome | undefined): boolean {
 
 const NOTHING = "the last look gave no value";
 
-function tell({ name, title, unit, collector }: (typeof RULES)[number], kept: Kept | undefined, now: Timestamp): Vital {
+function toVital(
+  { name, title, unit, collector }: (typeof RULES)[number],
+  kept: Kept | undefined,
+  now: Timestamp,
+): Vital {
   const { at, value, why, points = [] } = kept ?? {};
   if (at !== undefined && Math.abs(now - at) <= FRESH_MS) return { name, title, unit, at, value, why, points };
   return { name, title, unit, at, points, value: undefined, why: `the collector ${collector} has not run lately` };

@@ -7,7 +7,7 @@ export type Provider = (typeof KEY_PROVIDERS)[number];
 /** Only an `enabled` key unseals. `unavailable` is every other state, such as missing key material. */
 export type KeyState = "enabled" | "disabled" | "pending-deletion" | "unavailable";
 
-/** A time is undefined if the service has set none, or does not tell it. */
+/** A time is undefined if the service has set none, or does not report it. */
 export type KeyDescription = {
   /** `unknown`: the service answers, but does not show the key, as an HSM without a login. */
   readonly state: KeyState | "unknown";

@@ -5,7 +5,7 @@ import type { KeyCondition } from "../lib/key-condition.ts";
 import type { KeyDescription, KeyIdentity, Provider } from "./key.ts";
 import { failuresOf, type KeyReading } from "./read.ts";
 
-/** A reading as people are told it, wherever they ask. */
+/** A reading, formatted for display on every surface. */
 export type KeyReport = KeyIdentity & {
   readonly condition: KeyCondition;
   readonly deletionAt: Timestamp | undefined;
@@ -26,7 +26,7 @@ export function reportOn({ name, provider, id }: KeyIdentity, reading: KeyReadin
   const sentences = [
     description === undefined
       ? `${key} ${UNREAD[condition] ?? "is in an unknown state"}`
-      : `${key} ${told(description)}`,
+      : `${key} ${describeKey(description)}`,
     ...(roundTrip === "worked" ? ["It encrypted and decrypted for sealwatch"] : []),
     ...failures.map(({ message }) => `sealwatch ${message}`),
   ];
@@ -80,7 +80,7 @@ const STATES: Readonly<Record<KeyDescription["state"], string>> = {
   unavailable: "cannot be used",
 };
 
-function told({ state, deletionAt, expiresAt, rotatedAt, rotatesAt, remarks = [] }: KeyDescription): string {
+function describeKey({ state, deletionAt, expiresAt, rotatedAt, rotatesAt, remarks = [] }: KeyDescription): string {
   const times = [
     ["it will be destroyed at", deletionAt],
     ["its expiry is at", expiresAt],

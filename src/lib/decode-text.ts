@@ -17,7 +17,7 @@ export class EncodingError extends Error {
   }
 }
 
-/** Tells the encoding by the byte-order mark; without a mark it is UTF-8. */
+/** Detects the encoding by the byte-order mark; without a mark it is UTF-8. */
 export function encodingOf([first, second]: Uint8Array): Encoding {
   if (first === 0xff && second === 0xfe) return "utf-16le";
   if (first === 0xfe && second === 0xff) return "utf-16be";

@@ -55,7 +55,7 @@ const NO_VALUE = /^(?:\{\{password\}\}|<nil>|\(\*[\w.]{1,60}\)\(nil\)|null)(?:[\
 /** `name=value` of libpq, ADO, ODBC, HCL and queries; `name: value` of JSON, YAML, headers and Go's structs. */
 function settingLength(rest: string, { groups = {}, index, input }: RegExpExecArray): number {
   const { name = "", quote, sign, gap } = groups;
-  // A KMS key's id is no secret, and tells which key failed.
+  // A KMS key's id is no secret, and shows which key failed.
   if (/^key[_-]?id$/iu.test(name)) return 0;
   if (NO_VALUE.test(rest)) return 0;
   const quoted = quotedLength(rest);

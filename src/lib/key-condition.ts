@@ -19,5 +19,5 @@ export const KEY_CONDITIONS = [
 
 export type KeyCondition = (typeof KEY_CONDITIONS)[number];
 
-/** Goes with everything that sealwatch tells about a key. */
+/** Goes with everything that sealwatch reports about a key. */
 export const OWN_VIEW = "This was seen with sealwatch's own identity and network; a node's may differ.";

@@ -29,7 +29,7 @@ export function claimsLead({ leader, health, refusals }: LeadAnswers): boolean {
   return leader?.isSelf ?? (!hangs && health?.statusCode === 200 && !health.standby);
 }
 
-/** Since when a node leads, by its own clock; undefined when it does not tell. */
+/** Since when a node leads, by its own clock; undefined when it does not report it. */
 export function leadsSince({ leader }: Pick<LeadAnswers, "leader">): Timestamp | undefined {
   // oxlint-disable-next-line no-restricted-globals -- reads a text, and no clock
   return leader?.activeTime === undefined ? undefined : Date.parse(leader.activeTime);

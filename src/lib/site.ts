@@ -38,7 +38,7 @@ export function commandLines(product: keyof typeof PACKAGES, { commands = {} }: 
       commands.restart ??
       (commands.stop && commands.start ? [...commands.stop, ...commands.start] : [`systemctl restart ${service}`]),
     install: commands.install ?? install,
-    // The last character tells 1.2.3 from 1.2.30 and 1.2.3+ent. A team's own `install` has no file to check.
+    // The last character distinguishes 1.2.3 from 1.2.30 and 1.2.3+ent. A team's own `install` has no file to check.
     verify: commands.install === undefined ? [`./${binary} version | grep 'v{version}[ ,]'`] : [],
   };
 }

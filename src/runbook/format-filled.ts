@@ -39,8 +39,8 @@ function textsIn(step: Step): readonly (Text | undefined)[] {
 
 /**
  * Formats a text whose values are filled in. The author's part is found by matching the templates, in any order and
- * each at most once; the rest is foreign. A value that quotes a template word for word cannot be told from it, so it
- * can move a link or a block of the author's, but never choose the host behind a label.
+ * each at most once; the rest is untrusted. A value that quotes a template word for word cannot be distinguished from
+ * it, so it can move a link or a block of the author's, but never choose the host behind a label.
  */
 export function formatFilled(text: string, templates: readonly string[]): Formatted {
   const pieces: (Authored | string)[] = [cleanText(text)];

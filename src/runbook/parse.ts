@@ -96,7 +96,7 @@ type Count = {
   readonly steps: number;
   readonly levels: number;
   readonly expressions: number;
-  /** Has a key `__proto__`. The schema would drop it silently, so the author is told here. */
+  /** Has a key `__proto__`. The schema would drop it silently, so it is reported here. */
   readonly isTricky: boolean;
 };
 

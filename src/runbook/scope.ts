@@ -21,7 +21,7 @@ export type Declarations = {
   readonly actions: ReadonlyMap<string, ActionDeclaration>;
 };
 
-/** `items` has the item type of each enclosing loop, and `typesOf` tells what an included runbook gives. */
+/** `items` has the item type of each enclosing loop, and `typesOf` returns the output types of an included runbook. */
 export type ScopeSource = {
   readonly runbook: Runbook;
   readonly declarations: Declarations;
@@ -88,7 +88,7 @@ function resultType(step: Step, { declarations: { checks, actions }, typesOf }: 
   if ("causes" in step) return CAUSES;
   if ("forEach" in step) return COUNTS;
   const called = calledBy(step);
-  // It has no values, but `has(steps.ID)` tells a task that was confirmed from one that was skipped.
+  // It has no values, but `has(steps.ID)` distinguishes a task that was confirmed from one that was skipped.
   if (called === undefined) return "manual" in step ? { object: {} } : undefined;
   const declared = (called.kind === "check" ? checks : actions).get(called.name);
   return declared === undefined ? "any" : zodObjectType(declared.output);

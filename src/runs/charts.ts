@@ -67,8 +67,8 @@ function marksUntil({ startedAt, gates }: AnyRun, until: Timestamp): Chart["mark
 }
 
 /**
- * Shortens the labels of series (`{job="vault", node="vault-0"}`) to what tells them apart: the value of the only label
- * that differs, or else all labels that differ.
+ * Shortens the labels of series (`{job="vault", node="vault-0"}`) to what distinguishes them: the value of the only
+ * label that differs, or else all labels that differ.
  */
 export function seriesNames(labels: readonly string[]): readonly string[] {
   const parsed = labels.map(parseLabels);
@@ -164,8 +164,8 @@ function beforeAndNow(run: AnyRun, step: StepRecord, marks: Chart["marks"]): rea
       lines.set(line, [...(lines.get(line) ?? []), [endedAt ?? 0, value]]);
   const series = [...lines].map(([line, points]): ChartSeries => ({ name: line, points }));
   const compared = series.filter(({ points }) => points.length > 1);
-  const told = new Set(countAt(run, step.id, counted).map(([line]) => line));
-  if (!compared.some(({ name: line }) => told.has(line))) return [];
+  const lineNames = new Set(countAt(run, step.id, counted).map(([line]) => line));
+  if (!compared.some(({ name: line }) => lineNames.has(line))) return [];
   return [{ title: `${counted.title}, before and now`, unit: counted.unit, series: compared, marks }];
 }
 

@@ -32,7 +32,7 @@ export async function workspaceRefusal({ bot, identity }: Admission, body: unkno
 
 async function whoseAccount({ accountOf }: Bot, memberId: string): Promise<Whose> {
   const account = await accountOf?.(memberId);
-  if (account?.told !== true) return "unknown";
+  if (account?.ok !== true) return "unknown";
   return account.value.kind === "stranger" ? "foreign" : "ours";
 }
 
@@ -40,7 +40,7 @@ async function whoseAccount({ accountOf }: Bot, memberId: string): Promise<Whose
 export type Whose = "ours" | "foreign" | "unknown";
 
 /**
- * A person from another workspace: either a colleague in Enterprise Grid or a visitor. Only their account tells which.
+ * A person from another workspace: either a colleague in Enterprise Grid or a visitor. Only their account shows which.
  */
 export type Undecided = { readonly memberId: string };
 

@@ -38,7 +38,7 @@ async function barredAmong(
 ): Promise<ReadonlyMap<string, BarredAccount>> {
   const found = people.map(async ({ slackId }) => {
     const account = await accountOf?.(slackId);
-    if (account?.told !== true) return [];
+    if (account?.ok !== true) return [];
     const { kind, name } = account.value;
     return kind === "member" || kind === "guest" ? [] : [[slackId, { kind, name }] as const];
   });

@@ -6,7 +6,7 @@ import type { Logger } from "../lib/logger.ts";
 import type { Secret } from "../lib/secret.ts";
 import type { TimedLock } from "../lib/timed-lock.ts";
 import type { Actor, Person } from "../people/access/person.ts";
-import type { SlackAccount, Told } from "../people/access/sources.ts";
+import type { SlackAccount, LookupResult } from "../people/access/sources.ts";
 import type { RunbookFiles } from "../runbook/broken-runbook.ts";
 import type { Runbook } from "../runbook/schema.ts";
 import type { Gate } from "../runs/engine/run.ts";
@@ -50,7 +50,7 @@ type Services = {
   /** Finds the person behind a member id, with their current role. */
   readonly identify: (slackUserId: string) => Promise<Actor>;
   /** Looks up what kind of account a member id is; default: unknown. */
-  readonly accountOf?: (memberId: string) => Promise<Told<SlackAccount>>;
+  readonly accountOf?: (memberId: string) => Promise<LookupResult<SlackAccount>>;
   /** Clears the cache of user groups; called when Slack reports a change. */
   readonly forgetGroups?: () => void;
   /** Reads the personal tokens again, so that one that was just replaced is recognised when it is pasted. */

@@ -1,4 +1,4 @@
-import type { ToldCluster, ToldProblem } from "../diagnosis/told-cluster.ts";
+import type { ClusterStatusView, ProblemView } from "../diagnosis/status-view.ts";
 import { within } from "./timing.ts";
 import { inputsFor } from "../runbook/request/targets.ts";
 import type { Bot } from "./bot.ts";
@@ -18,7 +18,7 @@ export function fixFor({ catalog }: Pick<Bot, "catalog">, cluster: string, troub
 
 type CurrentFixes = {
   /** Those for critical problems first. */
-  readonly fixes: readonly (Fix & { readonly problem: ToldProblem })[];
+  readonly fixes: readonly (Fix & { readonly problem: ProblemView })[];
   /** The clusters that did not answer in time. */
   readonly unread: readonly string[];
 };
@@ -29,19 +29,19 @@ const WITHIN_MS = 1500;
 /** For the problems of the named clusters, or of all if none is named. */
 export async function currentFixes(bot: Bot, named: readonly string[]): Promise<CurrentFixes> {
   const names = named.length > 0 ? named : bot.clusters.map(({ name }) => name);
-  const read = async (name: string): Promise<ToldCluster | undefined> => {
+  const read = async (name: string): Promise<ClusterStatusView | undefined> => {
     const reading = bot.insight.cluster(name);
     return (await within(WITHIN_MS, reading)) ? await reading : undefined;
   };
-  const told = await Promise.all(names.map(read));
+  const views = await Promise.all(names.map(read));
   const fixes = names.flatMap((name, index) =>
-    (told[index]?.problems ?? []).flatMap((problem) => {
+    (views[index]?.problems ?? []).flatMap((problem) => {
       const fix = fixFor(bot, name, problem);
       return fix === undefined ? [] : [{ ...fix, problem }];
     }),
   );
   return {
     fixes: ["critical", "warning"].flatMap((severity) => fixes.filter(({ problem }) => problem.severity === severity)),
-    unread: names.filter((_name, index) => told[index] === undefined),
+    unread: names.filter((_name, index) => views[index] === undefined),
   };
 }

@@ -88,7 +88,7 @@ export const KEYS = {
   /** The reply to an alert's card that says that it is resolved. */
   alertResolved: (alertId: string, startsAt: number): string => `alert:${alertId}/resolved:${startsAt}`,
   alertAgain: (alertId: string, startsAt: number): string => `alert:${alertId}/again:${startsAt}`,
-  /** What the channel is to be told about a silence. It is also the outbox subject; `posted` is the message's key. */
+  /** The channel's notice about a silence. It is also the outbox subject; `posted` is the message's key. */
   silenceNotice: (silenceId: string, what: "made" | "removed"): string => `silence:${silenceId}/${what}`,
   posted: (notice: string): string => `${notice}/message`,
   run: (runId: string): string => `run:${runId}/`,

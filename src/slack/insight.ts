@@ -1,5 +1,5 @@
-import type { BackupFacts } from "../diagnosis/told-backup.ts";
-import type { ToldCluster } from "../diagnosis/told-cluster.ts";
+import type { BackupFacts } from "../diagnosis/backup-view.ts";
+import type { ClusterStatusView } from "../diagnosis/status-view.ts";
 import type { Timestamp } from "../lib/clock.ts";
 
 /** The backup may still be fresh, but the job that makes it no longer works. */
@@ -34,7 +34,7 @@ export type DrillFacts = {
  */
 export type Insight = {
   /** The cluster's current state; cached for five seconds. */
-  readonly cluster: (name: string) => Promise<ToldCluster | undefined>;
+  readonly cluster: (name: string) => Promise<ClusterStatusView | undefined>;
   /** Who has sealed the cluster on purpose or is upgrading it, as of the last look. Waits for no node. */
   readonly notices?: (cluster: string) => Promise<readonly string[]>;
   /** Whether a seal on purpose has set off the alert with these labels. */

@@ -175,9 +175,9 @@ async function answerPerson(
   };
   const answer = ifAdmitted(listening, interaction, async () => await handle(stampForms(bot, slackId), identify), say);
   try {
-    if (!(await within(delayNoticeMs, answer))) await tell(bot, say(WORKING), ways);
+    if (!(await within(delayNoticeMs, answer))) await reply(bot, say(WORKING), ways);
     const content = await answer;
-    if (content !== undefined && (await isNew)) await tell(bot, content, ways);
+    if (content !== undefined && (await isNew)) await reply(bot, content, ways);
   } catch (error) {
     if (!(error instanceof ReplayedError)) throw error;
   }
@@ -223,9 +223,9 @@ async function answerSubmission(listening: Listening, body: unknown, ack: ViewAc
   });
   if (!(await within(ackBudgetMs, pending))) {
     await acknowledge(bot, ack);
-    await tellOutcome(bot, submitted, { say: WORKING });
+    await replyWithOutcome(bot, submitted, { say: WORKING });
     const late = await pending;
-    if (late !== "replayed") await tellOutcome(bot, submitted, late);
+    if (late !== "replayed") await replyWithOutcome(bot, submitted, late);
     return;
   }
   const outcome = await pending;
@@ -237,7 +237,7 @@ async function answerSubmission(listening: Listening, body: unknown, ack: ViewAc
   }
   if ("errors" in outcome) return await acknowledge(bot, async () => await ack(outcome.errors));
   await acknowledge(bot, ack);
-  await tellOutcome(bot, submitted, outcome);
+  await replyWithOutcome(bot, submitted, outcome);
 }
 
 async function submitForm(bot: Bot, body: SubmitBody): Promise<Outcome> {
@@ -292,12 +292,12 @@ function asFormError(body: SubmitBody, text: string): Outcome {
   return input === undefined ? { say: text } : { errors: { [input]: text } };
 }
 
-async function tellOutcome(bot: Bot, { user, view }: SubmitBody, outcome: Outcome): Promise<void> {
+async function replyWithOutcome(bot: Bot, { user, view }: SubmitBody, outcome: Outcome): Promise<void> {
   const text = "errors" in outcome ? Object.values(outcome.errors).map(escape).join("\n") : outcome.say;
   if (text === undefined) return;
   const metadata = readMetadata(view.private_metadata);
   const place = metadata === undefined ? { channel: bot.channel, threadTs: undefined } : placeOf(metadata);
-  await tell(bot, say(text), [
+  await reply(bot, say(text), [
     async (content) => await bot.outgoing.whisper(place, user.id, content),
     async (content) => await bot.outgoing.direct(user.id, content),
   ]);
@@ -307,7 +307,7 @@ async function tellOutcome(bot: Bot, { user, view }: SubmitBody, outcome: Outcom
 type Way = (content: Content) => Promise<void>;
 
 /** Tries the ways in order until one works. */
-async function tell({ logger }: Bot, content: Content, ways: readonly Way[]): Promise<void> {
+async function reply({ logger }: Bot, content: Content, ways: readonly Way[]): Promise<void> {
   for (const way of ways) {
     try {
       return await way(content);

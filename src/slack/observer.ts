@@ -29,7 +29,7 @@ export type SlackRefusal = (typeof REFUSALS)[number];
 const CALL_RESULTS = ["ok", "rate_limited", "refused", "uncertain"] as const;
 export type CallResult = (typeof CALL_RESULTS)[number];
 
-/** Is told what the bot does, for metrics. Its methods must not throw. */
+/** Receives the bot's events, for metrics. Its methods must not throw. */
 export type SlackObserver = {
   /** A delivery was acked after this many seconds. */
   readonly acked: (kind: Interaction, seconds: number) => void;

@@ -25,8 +25,8 @@ export async function readMessage(bot: Reader, event: unknown): Promise<void> {
   const { message, kind } = found;
   bot.observer.refused("secret");
   bot.logger.warn("a person pasted something that looks like a secret into slack", { kind, channel: message.channel });
-  const wasTold = await tellAuthor(bot, message, kind);
-  await noteInRun(bot, message, { kind, wasTold });
+  const wasWarned = await warnAuthor(bot, message, kind);
+  await noteInRun(bot, message, { kind, wasWarned });
 }
 
 /** Does no I/O, because it runs for every message and nearly all of them are harmless. */
@@ -48,7 +48,7 @@ function isOurs(
   return where === channel || clusters.some(({ name }) => channelOf(name) === where);
 }
 
-async function tellAuthor(bot: Reader, message: PersonMessage, kind: string): Promise<boolean> {
+async function warnAuthor(bot: Reader, message: PersonMessage, kind: string): Promise<boolean> {
   const { author, channel, threadTs } = message;
   const content = warning(kind, await deletionOf(bot, message));
   const ways = [
@@ -159,11 +159,11 @@ type Noter = Pick<Bot, "runs" | "alerts" | "messages" | "logger">;
 async function noteInRun(
   bot: Noter,
   { channel, threadTs }: PersonMessage,
-  { kind, wasTold }: { readonly kind: string; readonly wasTold: boolean },
+  { kind, wasWarned }: { readonly kind: string; readonly wasWarned: boolean },
 ): Promise<void> {
   if (threadTs === undefined) return;
   try {
-    const outcome = wasTold ? "they were told to rotate it" : "they could not be told: ask them to rotate it";
+    const outcome = wasWarned ? "they were told to rotate it" : "they could not be told: ask them to rotate it";
     const text = `a person pasted something that looks like a ${kind} into this thread; ${outcome}`;
     for (const { run } of await bot.runs.list({ open: true, limit: OPEN_RUNS }))
       if (await hangsAt(bot, run, { channel, threadTs }))

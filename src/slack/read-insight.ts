@@ -3,8 +3,8 @@ import type { BackupWatch } from "../backup/watch.ts";
 import type { Diagnosis } from "../diagnosis/diagnosis.ts";
 import { committedIndexOf } from "../diagnosis/facts/progress.ts";
 import { ALERTS_OF_A_SEAL, operationSentences, sealsInForce } from "../diagnosis/on-purpose.ts";
-import { backupFacts } from "../diagnosis/told-backup.ts";
-import { tellCluster } from "../diagnosis/told-cluster.ts";
+import { backupFacts } from "../diagnosis/backup-view.ts";
+import { buildStatusView } from "../diagnosis/status-view.ts";
 import type { Collector, Family } from "../exporter/collector.ts";
 import { collect } from "../exporter/scrape.ts";
 import { cachedRead } from "../lib/cache.ts";
@@ -46,7 +46,7 @@ export function createSlackInsight(options: SlackInsightOptions): Insight {
   const looks = byCluster(clusters, (cluster) => {
     const look = async (signal: AbortSignal) => {
       const judgement = await options.look(cluster, { signal });
-      return { told: tellCluster(judgement), committedIndex: committedIndexOf(judgement) };
+      return { view: buildStatusView(judgement), committedIndex: committedIndexOf(judgement) };
     };
     return cachedRead(async () => await readOr(look, undefined, options), { clock, forMs: CLUSTER_CACHE_MS });
   });
@@ -69,7 +69,7 @@ export function createSlackInsight(options: SlackInsightOptions): Insight {
     return backupFacts(watch, { siblings, committedIndex, now: clock.now() });
   };
   return {
-    cluster: async (name) => (await looks(name)?.())?.told,
+    cluster: async (name) => (await looks(name)?.())?.view,
     notices: async (name) => operationSentences(await options.lastOperations?.(name), clock.now()),
     isOfSeal: async ({ alertname, vault_cluster: cluster = "", vault_node: named }) =>
       ALERTS_OF_A_SEAL.has(alertname) &&

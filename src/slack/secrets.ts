@@ -15,7 +15,7 @@ type Form = {
 const FORMS: readonly Form[] = [
   { kind: "private key", form: /-----BEGIN [A-Z ]*PRIVATE KEY-----[\s\S]{40,}/gu, counts: () => true },
   { kind: "Vault token", form: /\bhv[sbr]\.[\w-]{20,}/gu, counts: isMixed },
-  // Tokens of Vault before 1.10 and of OpenBao. Only their digits tell them from code such as `s.someLongName`.
+  // Tokens of Vault before 1.10 and of OpenBao. Only their digits distinguish them from code such as `s.someLongName`.
   { kind: "Vault token", form: /\b[sbr]\.[A-Za-z0-9]{24,}/gu, counts: isRandom },
   { kind: "Slack token", form: /\bx(?:ox[a-eoprs]|app)-[\w-]{8,}/gu, counts: (match) => /\d/u.test(match) },
   { kind: "sealwatch token", form: /\bswp_[\w-]{43}/gu, counts: () => true },

@@ -33,9 +33,9 @@ export function createTokenCheck(options: TokenCheckOptions): TokenCheck {
   let refusal: string | undefined;
   let checking: Promise<void> | undefined;
   const check = async (): Promise<void> => {
-    const told = await untilClear(options);
-    refusal = typeof told === "string" ? told : undefined;
-    if (typeof told === "object") known = told;
+    const result = await untilClear(options);
+    refusal = typeof result === "string" ? result : undefined;
+    if (typeof result === "object") known = result;
     checking = undefined;
   };
   const checkOnce = async (): Promise<void> => await (checking ??= check());

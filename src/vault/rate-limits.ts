@@ -110,10 +110,10 @@ function spacingAt({ spacingMs, leastMs, answeredAt }: Pace, now: Timestamp): nu
   return Math.max(leastMs, Math.floor(spacingMs / 2 ** halvings));
 }
 
-function slower(before: Pace | undefined, now: Timestamp, told: number | undefined): Pace {
+function slower(before: Pace | undefined, now: Timestamp, retryAfter: number | undefined): Pace {
   const isStillShut = before !== undefined && before.answeredAt === undefined;
   const pauseMs = isStillShut ? Math.min(PAUSE_MS.longest, before.pauseMs * 2) : PAUSE_MS.first;
-  const pausedUntil = now + (told ?? pauseMs);
+  const pausedUntil = now + (retryAfter ?? pauseMs);
   const { spacingMs, leastMs } = isStillShut ? before : wider(before, now);
   return { refusedAt: now, pausedUntil, pauseMs, spacingMs, leastMs, nextAt: pausedUntil, answeredAt: undefined };
 }

@@ -174,8 +174,8 @@ function requireToken(request: Request) {
   });
 }
 
-function answer(response: Response, told: RunAnswer): void {
-  response.status(told.ok ? 200 : 409).json(told.ok ? told : { ...told, why: redact(told.why) });
+function answer(response: Response, result: RunAnswer): void {
+  response.status(result.ok ? 200 : 409).json(result.ok ? result : { ...result, why: redact(result.why) });
 }
 
 function refuse(response: Response, status: number, error: string): void {
@@ -183,7 +183,7 @@ function refuse(response: Response, status: number, error: string): void {
   response.status(status).json({ error });
 }
 
-/** The code tells it from the 404 of a wrong address. */
+/** The code distinguishes it from the 404 of a wrong address. */
 function refuseUnknownRun(response: Response): void {
   response.status(404).json({ error: "there is no such run", code: "no-such-run" });
 }

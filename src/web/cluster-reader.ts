@@ -1,4 +1,4 @@
-import type { ToldCluster } from "../diagnosis/told-cluster.ts";
+import type { ClusterStatusView } from "../diagnosis/status-view.ts";
 import { cachedRead } from "../lib/cache.ts";
 import type { Clock } from "../lib/clock.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
@@ -11,7 +11,7 @@ const SHARED_MS = 2000;
  * Caches each cluster's state, so that twenty people with the page open do not query a struggling Vault twenty times.
  */
 export function createClusterReader(look: Sources["look"], clock: Clock): Sources["look"] {
-  const reads = new WeakMap<VaultCluster, () => Promise<ToldCluster>>();
+  const reads = new WeakMap<VaultCluster, () => Promise<ClusterStatusView>>();
   const keeping = { clock, forMs: SHARED_MS, keepsFailure: true };
   return async (cluster) => {
     const read = reads.get(cluster) ?? cachedRead(async () => await look(cluster), keeping);

@@ -1,6 +1,6 @@
 import type { BackupWatch } from "../backup/watch.ts";
-import { backupFacts } from "../diagnosis/told-backup.ts";
-import type { ToldCluster } from "../diagnosis/told-cluster.ts";
+import { backupFacts } from "../diagnosis/backup-view.ts";
+import type { ClusterStatusView } from "../diagnosis/status-view.ts";
 import type { Collector } from "../exporter/collector.ts";
 import { collect } from "../exporter/scrape.ts";
 import { VITAL_COLLECTORS, type Vitals } from "../exporter/vitals.ts";
@@ -34,7 +34,7 @@ export function createMeasure(options: MeasureOptions): NonNullable<Sources["mea
     const deadline = { signal: AbortSignal.timeout(COLLECT_MS), timeoutMs: COLLECT_MS };
     vitals.note(await collect({ ...deadline, clusters: [cluster], collectors: wanted, clock }));
   };
-  const isDue = ({ cluster, nodes: views }: ToldCluster, now: Timestamp): boolean => {
+  const isDue = ({ cluster, nodes: views }: ClusterStatusView, now: Timestamp): boolean => {
     const nodes = views.map(({ state }) => state).join();
     const before = latest.get(cluster) ?? { nodes, at: 0 };
     const at = Math.max(before.at, ...vitals.of(cluster).map((vital) => vital.at ?? 0));
@@ -42,8 +42,8 @@ export function createMeasure(options: MeasureOptions): NonNullable<Sources["mea
     latest.set(cluster, { nodes, at: due ? now : before.at });
     return due;
   };
-  return async (cluster, told) => {
-    if (isDue(told, clock.now())) await endsInTime(renew(cluster), { timers, timeoutMs: PATIENCE_MS });
+  return async (cluster, view) => {
+    if (isDue(view, clock.now())) await endsInTime(renew(cluster), { timers, timeoutMs: PATIENCE_MS });
     const siblings = watches.filter((watch) => watch.cluster === cluster.name);
     const around = { siblings, committedIndex: undefined, now: clock.now() };
     return { vitals: vitals.of(cluster.name), backups: siblings.map((watch) => backupFacts(watch, around)) };

@@ -1,6 +1,6 @@
 import type { FiringAlert } from "../alerting/firing-alerts.ts";
-import type { BackupFacts } from "../diagnosis/told-backup.ts";
-import type { ToldCluster } from "../diagnosis/told-cluster.ts";
+import type { BackupFacts } from "../diagnosis/backup-view.ts";
+import type { ClusterStatusView } from "../diagnosis/status-view.ts";
 import type { Vital } from "../exporter/vitals.ts";
 import type { Clock } from "../lib/clock.ts";
 import type { RunbookFiles } from "../runbook/broken-runbook.ts";
@@ -19,9 +19,9 @@ export type Sources = {
   readonly files?: RunbookFiles | undefined;
   readonly clusters: () => readonly VaultCluster[];
   /** Reads and diagnoses a cluster. */
-  readonly look: (cluster: VaultCluster) => Promise<ToldCluster>;
+  readonly look: (cluster: VaultCluster) => Promise<ClusterStatusView>;
   /** Missing where no exporter runs. It is given what `look` has just found. Never rejects. */
-  readonly measure?: (cluster: VaultCluster, told: ToldCluster) => Promise<Measures>;
+  readonly measure?: (cluster: VaultCluster, view: ClusterStatusView) => Promise<Measures>;
   /** What was last measured, without a new look. */
   readonly vitals?: (cluster: string) => readonly Vital[];
   /** Missing if Alertmanager does not notify sealwatch. */

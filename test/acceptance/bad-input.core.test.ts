@@ -82,9 +82,9 @@ describe("bad input", () => {
       const good = await readFile(file(), "utf8");
       await writeFile(file(), change(good));
       try {
-        const told = await call(...command(file()));
-        expect(told.code).toBe(2);
-        expect(told.err).toMatch(says);
+        const result = await call(...command(file()));
+        expect(result.code).toBe(2);
+        expect(result.err).toMatch(says);
         const refused = await call(...alsoRefusedBy, config);
         expect(refused.code).toBe(2);
         expect(refused.err).toMatch(says);

@@ -15,7 +15,7 @@ jest.setTimeout(120_000);
 
 const AUDIT_FILE = "audit-file-a.log";
 
-/** What people write for their machines: the node's name and where it lives are its arguments. It tells its environment too. */
+/** A site's own script. Its arguments are the node's name and location. It also prints its environment. */
 const REOPEN = `#!/bin/sh
 kill -HUP "$(cat "$2/$1.pid")"
 env

@@ -20,8 +20,9 @@ import { renewCertificate } from "./renew-certificate.ts";
 import { serveProcess, type ServedProcess } from "./served-process.ts";
 
 /*
- * One real cluster is taken through the states that an exporter must tell apart, with `sealwatch serve` as a process of its own and a real
- * Prometheus that scrapes it every second all the while. What the page says in each state is in test/fixtures/exposition.
+ * One real cluster is taken through the states that an exporter must distinguish, with `sealwatch serve` as a process
+ * of its own and a real Prometheus that scrapes it every second all the while. What the page says in each state is in
+ * test/fixtures/exposition.
  */
 jest.setTimeout(300_000);
 

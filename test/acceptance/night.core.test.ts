@@ -156,7 +156,7 @@ type Approval = {
   readonly phrase: string;
 };
 
-/** Presses Approve, types the phrase, and gives "approved" or what the person was told. */
+/** Presses Approve, types the phrase, and returns "approved" or the message that the person got. */
 async function approveInSlack({ slack }: NightWorld, { person, runId, gate, phrase }: Approval): Promise<string> {
   const message = await slack.waitForMessage(
     (candidate) => holds(candidate, `"action_id":"${ACTIONS.confirmGate}"`, `${runId}:${gate}`),

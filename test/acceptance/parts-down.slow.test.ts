@@ -8,7 +8,7 @@ import { startSlackStandIn, type SlackStandIn } from "../../src/demo/slack/stand
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { ROLE, startPostgresql } from "../support/postgresql.ts";
 import { describeWith } from "../support/real.ts";
-import { tellAlert } from "../support/tell-alert.ts";
+import { sendAlert } from "../support/send-alert.ts";
 import { temporaryDirectory, type TemporaryDirectory } from "../support/temporary-directory.ts";
 import { startTunnelProxy } from "../support/tunnel-proxy.ts";
 import { serveProcess, type ServedProcess } from "./served-process.ts";
@@ -70,7 +70,7 @@ const isRoot = process.platform === "linux" && process.getuid?.() === 0;
       expect(why).toContain(`cannot open the store in ${disk}/sealwatch.db: `);
       await untilPart(served, "runs", "waiting");
       // Alertmanager keeps what it cannot deliver.
-      await expect(tellAlert({ ...served, token: WEBHOOK }, "firing", alertOf("Early"))).rejects.toThrow(
+      await expect(sendAlert({ ...served, token: WEBHOOK }, "firing", alertOf("Early"))).rejects.toThrow(
         /^the webhook answered 503: .*cannot open the store.*Alertmanager will try again/u,
       );
       const overview = await read(served, "/");
@@ -84,14 +84,14 @@ const isRoot = process.platform === "linux" && process.getuid?.() === 0;
       execFileSync("mount", ["-o", "remount,rw", disk]);
       await untilPart(served, "store", "ready");
       await untilPart(served, "runs", "ready");
-      await tellAlert({ ...served, token: WEBHOOK }, "firing", alertOf("Early"));
+      await sendAlert({ ...served, token: WEBHOOK }, "firing", alertOf("Early"));
 
       // Nothing is left for a write-ahead log that must grow.
       execFileSync("sh", ["-c", `dd if=/dev/zero of=${disk}/filler bs=4k 2>/dev/null || true`]);
       expect(await untilPart(served, "store", "failed")).toContain("the disk is full");
       await rm(join(disk, "filler"));
       await untilPart(served, "store", "ready");
-      await tellAlert({ ...served, token: WEBHOOK }, "resolved", alertOf("Early"));
+      await sendAlert({ ...served, token: WEBHOOK }, "resolved", alertOf("Early"));
       await served.kill("SIGTERM");
     } finally {
       execFileSync("umount", ["-l", disk]);
@@ -137,7 +137,7 @@ describe("what people must mend", () => {
     await rm(store);
     await untilPart(served, "store", "ready");
     // What happened meanwhile, and what happens now, finds its card.
-    await tellAlert({ ...served, token: WEBHOOK }, "firing", alertOf("VaultNodeSealed"));
+    await sendAlert({ ...served, token: WEBHOOK }, "firing", alertOf("VaultNodeSealed"));
     await waitFor("a card", async () => (slack.messages().length > 0 ? true : undefined));
     await served.kill("SIGTERM");
   });
@@ -210,7 +210,7 @@ describeWith(["postgresql"], "PostgreSQL", () => {
     await untilPart(served, "store", "failed");
     await server.start();
     await untilPart(served, "store", "ready");
-    await tellAlert({ ...served, token: WEBHOOK }, "firing", alertOf("Late"));
+    await sendAlert({ ...served, token: WEBHOOK }, "firing", alertOf("Late"));
     await served.kill("SIGTERM");
   });
 });

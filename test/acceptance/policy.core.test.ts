@@ -156,12 +156,12 @@ async function complaintsWith(
   );
   try {
     const waiting = [...collectorCalls(cluster), ...runbookCalls(cluster, settings, missing)];
-    const told: string[] = [];
+    const messages: string[] = [];
     const work = async (): Promise<void> => {
-      for (let call = waiting.shift(); call !== undefined; call = waiting.shift()) told.push(...(await call()));
+      for (let call = waiting.shift(); call !== undefined; call = waiting.shift()) messages.push(...(await call()));
     };
     await Promise.all(Array.from({ length: AT_ONCE }, work));
-    return told;
+    return messages;
   } finally {
     await cluster.close();
   }

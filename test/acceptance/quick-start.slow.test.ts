@@ -136,8 +136,8 @@ describeOnBoth(["vault", "openbao", "openssl", "prometheus", "alertmanager"], "t
     expect(await runLine("sealwatch doctor", you)).toContain("no runbook can change anything");
 
     const before = [await listed("sys/policies/acl"), await listed("auth/token/accessors")];
-    const told = await runLine(next("sealwatch init"), you);
-    expect(told).toContain("telemetry {");
+    const result = await runLine(next("sealwatch init"), you);
+    expect(result).toContain("telemetry {");
     expect([await listed("sys/policies/acl"), await listed("auth/token/accessors")]).toEqual(before);
 
     const setup = next("sh vault-setup.sh");
@@ -154,7 +154,7 @@ describeOnBoth(["vault", "openbao", "openssl", "prometheus", "alertmanager"], "t
       expect(text).not.toContain(cluster.rootToken);
       if (!path.includes("/secrets/")) continue;
       expect([path, (await stat(path)).mode & 0o777]).toEqual([path, 0o600]);
-      expect(told + printed).not.toContain(text.trim());
+      expect(result + printed).not.toContain(text.trim());
     }
 
     await startServer("sealwatch serve", own);

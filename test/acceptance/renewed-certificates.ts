@@ -20,7 +20,7 @@ const RENEW_MS = 30_000;
 /** Longer than an idle connection is kept, so that every scrape makes new ones. */
 const SCRAPE_MS = 5000;
 
-const tell = (line: string): void => void process.stdout.write(`${new Date().toISOString()} ${line}\n`);
+const log = (line: string): void => void process.stdout.write(`${new Date().toISOString()} ${line}\n`);
 
 async function watch(product: "vault" | "openbao", minutes: number): Promise<number> {
   await using home = await temporaryDirectory();
@@ -61,12 +61,12 @@ async function watch(product: "vault" | "openbao", minutes: number): Promise<num
       counts.scrapes += 1;
       if (up.length === 3 && failed.length === 0) continue;
       counts.badScrapes += 1;
-      tell(`${up.length} of 3 nodes are up; ${failed.join("; ")}`);
+      log(`${up.length} of 3 nodes are up; ${failed.join("; ")}`);
     }
   };
   await Promise.all([renewing(), scraping()]);
   const refused = (await refusals()) - refusedBefore;
-  tell(`${product}: ${JSON.stringify({ ...counts, refused })}`);
+  log(`${product}: ${JSON.stringify({ ...counts, refused })}`);
   return counts.badScrapes + refused;
 }
 

@@ -15,7 +15,7 @@ import { temporaryDirectory } from "../support/temporary-directory.ts";
  * peer takes two people who did not start it.
  */
 describe("one terminal that many share", () => {
-  it("tells people apart by their ID tokens, and gives each human one vote", async () => {
+  it("distinguishes people by their ID tokens, and gives each human one vote", async () => {
     await using directory = await temporaryDirectory();
     await using issuer = await startIssuer();
     await using cluster = await startSimulatedCluster({ clock: systemClock, clusterName: "prod", deadAfterMs: 1000 });

@@ -11,7 +11,7 @@ import type { LoadedRun } from "../../src/runs/runner/ports.ts";
 import { startSimulatedCluster, type SimulatedCluster } from "../../src/sandbox/vault/simulated-cluster.ts";
 import { loadSettings } from "../app/load-settings.ts";
 import { ACCESS, USERS } from "../support/slack-people.ts";
-import { tellAlert } from "../support/tell-alert.ts";
+import { sendAlert } from "../support/send-alert.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 
 export const CHANNEL = "C0VAULT";
@@ -94,7 +94,7 @@ export async function startPlays(
       secrets: [...Object.values(env), ...cluster.unsealKeys],
       env,
       log: () => lines.join(""),
-      alert: async (status, labels) => await tellAlert({ address: app.address, token: WEBHOOK_TOKEN }, status, labels),
+      alert: async (status, labels) => await sendAlert({ address: app.address, token: WEBHOOK_TOKEN }, status, labels),
       see: async (runId, what, fits) =>
         await waitFor(
           `the run ${what}`,

@@ -58,7 +58,6 @@ export function applyChange(request: VaultRequest, held: FakeNode, world: World)
   return path === "sys/storage/raft/snapshot" ? Readable.from([Buffer.from("a snapshot")]) : undefined;
 }
 
-/** Tells whether a fake node leads. */
 export function isActive({ state }: Pick<FakeNode, "state">): boolean {
   return state === "active" || state === "denied";
 }

@@ -51,7 +51,7 @@ export type FakeNode = {
   voter: boolean;
   member: boolean;
   activeTime: string;
-  /** How long ago it heard from the active node, as HashiCorp's standbys tell; undefined: it does not tell. */
+  /** How long ago it heard from the active node, as HashiCorp's standbys report; undefined: not reported. */
   heartbeatAgeMs: number | undefined;
   /** What it names while unsealed. */
   clusterId: string;

@@ -12,7 +12,7 @@ export type Lie = {
   readonly answer: "204" | "cut";
 };
 
-/** LyingProxy stands before one node and passes everything on, but for what it was told to lie about. */
+/** A proxy in front of one node. It forwards everything, except the requests whose response it is set to fake. */
 export type LyingProxy = AsyncDisposable & {
   readonly address: string;
   /** From now on lies like this; undefined: passes everything on. */

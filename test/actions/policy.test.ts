@@ -144,7 +144,7 @@ describe("the policy of everything", () => {
   });
 });
 
-/** Tells whether a pattern permits a path that the other one permits too. */
+/** Whether a pattern permits a path that the other one permits too. */
 function covers(pattern: string, other: string): boolean {
   const source = pattern
     .replaceAll(/[.()$^]/gu, String.raw`\$&`)

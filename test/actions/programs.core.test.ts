@@ -54,13 +54,13 @@ describe("a configured program", () => {
     expect(output.split("\n").filter((name) => !/^(?:PWD|OLDPWD|SHLVL|_)?$/u.test(name))).toEqual(["LANG", "PATH"]);
   });
 
-  it("tells its exit code, whatever it is", async () => {
+  it("reports its exit code, whatever it is", async () => {
     await using directory = await temporaryDirectory();
     expect(await run("exit 37", directory.path)).toMatchObject({ exitCode: 37, endedBy: "", timedOut: false });
     expect(await run("kill -9 $$", directory.path)).toMatchObject({ exitCode: -1, endedBy: "SIGKILL" });
   });
 
-  it("tells the last of what it wrote, however much that is", async () => {
+  it("reports the tail of its output, however long that is", async () => {
     await using directory = await temporaryDirectory();
     const { output, cut } = await run("yes flood | head -c 30000000; echo; echo the end >&2", directory.path);
     expect(cut).toBe(true);
@@ -77,7 +77,7 @@ describe("a configured program", () => {
     },
     { name: "without any line feed", script: (secret: string) => `yes ${secret} | tr -d '\\n' | head -c 9000000` },
     { name: "beside control characters", script: (secret: string) => `printf '\\033[31m${secret}\\033[0m'` },
-  ])("does not tell a secret that it wrote $name", async ({ script }) => {
+  ])("does not reveal a secret that it wrote $name", async ({ script }) => {
     await using directory = await temporaryDirectory();
     const secret = `hvs.${"CANARYcanary0123".repeat(3)}`;
     const { output } = await run(script(secret), directory.path);

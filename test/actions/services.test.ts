@@ -106,7 +106,7 @@ describe("a range of Prometheus", () => {
     expect(stepMs).toBeGreaterThanOrEqual(1000);
   });
 
-  it("tells of ten series at most, of all in its numbers, and leaves out what has no number", async () => {
+  it("lists ten series at most, covers all in its numbers, and leaves out what has no number", async () => {
     const series = Array.from({ length: 12 }, (_, index) => ({
       labels: { node: `vault-${index}` },
       points: [[NOW, index === 11 ? Number.NaN : index]] as const,

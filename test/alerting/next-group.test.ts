@@ -11,47 +11,58 @@ function alert(node: string, minute: number, status: AlertFact["status"] = "firi
 }
 
 /** A notification that was received in this minute. */
-function told(minute: number, ...alerts: AlertFact[]): AlertGroup {
+function notification(minute: number, ...alerts: AlertFact[]): AlertGroup {
   const status = alerts.some((each) => each.status === "firing") ? "firing" : "resolved";
   const startsAt = Math.min(...alerts.map((each) => each.startsAt));
   return { key: "group", status, receivedAt: minute * MINUTE, startsAt, alerts };
 }
 
 describe("a group that was last reported in minute 10, firing since minute 1", () => {
-  const known = told(10, alert("a", 1));
+  const known = notification(10, alert("a", 1));
 
   it.each([
-    { name: "the alert began again", next: told(30, alert("a", 20)), truncated: 0 },
-    { name: "only another node's alert is left, which began later", next: told(30, alert("b", 20)), truncated: 0 },
-    { name: "the alert began again, and others are cut off", next: told(30, alert("a", 20)), truncated: 1 },
+    { name: "the alert began again", next: notification(30, alert("a", 20)), truncated: 0 },
+    {
+      name: "only another node's alert is left, which began later",
+      next: notification(30, alert("b", 20)),
+      truncated: 0,
+    },
+    { name: "the alert began again, and others are cut off", next: notification(30, alert("a", 20)), truncated: 1 },
   ])("is a new incident when $name", ({ next, truncated }) => {
     expect(nextGroup(known, next, truncated)).toMatchObject({ ...next, incidentAt: 20 * MINUTE, earlier: [known] });
   });
 
   it.each([
-    { name: "it is repeated a day later", next: told(1440, alert("a", 1)) },
-    { name: "a second node joins", next: told(30, alert("a", 1), alert("b", 20)) },
-    { name: "a second node begins as the first ends", next: told(30, alert("a", 1, "resolved"), alert("b", 20)) },
-    { name: "another Prometheus gives an earlier start", next: told(30, alert("a", 0)) },
-    { name: "it is resolved with a later start", next: told(30, alert("a", 20, "resolved")) },
+    { name: "it is repeated a day later", next: notification(1440, alert("a", 1)) },
+    { name: "a second node joins", next: notification(30, alert("a", 1), alert("b", 20)) },
+    {
+      name: "a second node begins as the first ends",
+      next: notification(30, alert("a", 1, "resolved"), alert("b", 20)),
+    },
+    { name: "another Prometheus gives an earlier start", next: notification(30, alert("a", 0)) },
+    { name: "it is resolved with a later start", next: notification(30, alert("a", 20, "resolved")) },
   ])("is the same incident when $name", ({ next }) => {
     expect(nextGroup(known, next, 0)).toStrictEqual(next);
   });
 
   it("is the same incident when a new alert pushed the known one out of the payload", () => {
-    const next = nextGroup(known, told(30, alert("b", 20)), 1);
+    const next = nextGroup(known, notification(30, alert("b", 20)), 1);
     expect(next).toMatchObject({ alerts: [alert("b", 20), alert("a", 1)], notShown: 0 });
     expect(next.earlier).toBeUndefined();
   });
 
   it("stays the new incident through its repeats and its end", () => {
-    const later = [told(30, alert("a", 20)), told(31, alert("a", 20)), told(40, alert("a", 20, "resolved"))];
+    const later = [
+      notification(30, alert("a", 20)),
+      notification(31, alert("a", 20)),
+      notification(40, alert("a", 20, "resolved")),
+    ];
     const last = later.reduce((group, next) => nextGroup(group, next, 0), known);
     expect(last).toMatchObject({ status: "resolved", incidentAt: 20 * MINUTE, earlier: [known] });
   });
 
   it("keeps the five last incidents", () => {
-    const later = [20, 30, 40, 50, 60, 70, 80].map((minute) => told(minute + 1, alert("a", minute)));
+    const later = [20, 30, 40, 50, 60, 70, 80].map((minute) => notification(minute + 1, alert("a", minute)));
     const { earlier = [] } = later.reduce((group, next) => nextGroup(group, next, 0), known);
     expect(earlier.map(({ startsAt }) => startsAt / MINUTE)).toEqual([30, 40, 50, 60, 70]);
   });
@@ -59,36 +70,39 @@ describe("a group that was last reported in minute 10, firing since minute 1", (
 
 describe("an alert from a Prometheus whose clock is ahead", () => {
   it("is the same incident when it is repeated", () => {
-    expect(nextGroup(told(10, alert("a", 15)), told(11, alert("a", 15)), 0).earlier).toBeUndefined();
+    expect(nextGroup(notification(10, alert("a", 15)), notification(11, alert("a", 15)), 0).earlier).toBeUndefined();
   });
 });
 
 describe("an alert from a Prometheus whose clock is behind", () => {
   it("is a new incident when it has a later start, also one before the last notification", () => {
-    const known = told(10, alert("a", 1));
-    expect(nextGroup(known, told(12, alert("a", 5)), 0)).toMatchObject({ incidentAt: 5 * MINUTE, earlier: [known] });
+    const known = notification(10, alert("a", 1));
+    expect(nextGroup(known, notification(12, alert("a", 5)), 0)).toMatchObject({
+      incidentAt: 5 * MINUTE,
+      earlier: [known],
+    });
   });
 });
 
 describe("a group that was resolved in minute 10", () => {
-  const known = told(10, alert("a", 1, "resolved"));
+  const known = notification(10, alert("a", 1, "resolved"));
 
   it.each([
-    { name: "another node's alert is with it", next: told(10.5, alert("a", 1), alert("b", 1)), minute: 10 },
-    { name: "another node's alert fires", next: told(13, alert("b", 12)), minute: 12 },
-    { name: "it was quiet for 30 minutes", next: told(40, alert("a", 39)), minute: 39 },
+    { name: "another node's alert is with it", next: notification(10.5, alert("a", 1), alert("b", 1)), minute: 10 },
+    { name: "another node's alert fires", next: notification(13, alert("b", 12)), minute: 12 },
+    { name: "it was quiet for 30 minutes", next: notification(40, alert("a", 39)), minute: 39 },
   ])("is a new incident when $name", ({ next, minute }) => {
     expect(nextGroup(known, next, 0)).toEqual({ ...next, incidentAt: minute * MINUTE, earlier: [known] });
   });
 
   it("stays resolved when the firing notification of the same alert comes late", () => {
-    expect(nextGroup(known, told(10.5, alert("a", 1)), 0)).toEqual({ ...known, lateFiringAt: 10.5 * MINUTE });
+    expect(nextGroup(known, notification(10.5, alert("a", 1)), 0)).toEqual({ ...known, lateFiringAt: 10.5 * MINUTE });
   });
 
   it.each([
-    { name: "the alert has a new start", next: told(10.5, alert("a", 10.2)) },
-    { name: "it was quiet for 29 minutes", next: told(39, alert("a", 38)) },
-    { name: "the same alert is still sent after a minute", next: told(11.5, alert("a", 1)) },
+    { name: "the alert has a new start", next: notification(10.5, alert("a", 10.2)) },
+    { name: "it was quiet for 29 minutes", next: notification(39, alert("a", 38)) },
+    { name: "the same alert is still sent after a minute", next: notification(11.5, alert("a", 1)) },
   ])("fires again when $name", ({ next }) => {
     expect(nextGroup({ ...known, lateFiringAt: 10.1 * MINUTE }, next, 0)).toStrictEqual(next);
   });
@@ -104,7 +118,10 @@ function after(...notifications: readonly AlertGroup[]): AlertGroup | undefined 
 
 describe("a pair of Alertmanagers that both send, each with the times of its own Prometheus,", () => {
   const turns = (first: number, second: number): AlertGroup[] =>
-    [30, 31, 32].flatMap((minute) => [told(minute, alert("a", first)), told(minute + 0.25, alert("a", second))]);
+    [30, 31, 32].flatMap((minute) => [
+      notification(minute, alert("a", first)),
+      notification(minute + 0.25, alert("a", second)),
+    ]);
 
   it("makes one incident", () => {
     expect(after(...turns(1, 1.2))?.earlier).toBeUndefined();
@@ -116,27 +133,27 @@ describe("a pair of Alertmanagers that both send, each with the times of its own
   });
 
   it("makes one end, which the slower side's last repeat does not undo", () => {
-    const [end, repeat] = [told(10, ended("a", 1, 9.8)), told(10.1, alert("a", 1.2))];
+    const [end, repeat] = [notification(10, ended("a", 1, 9.8)), notification(10.1, alert("a", 1.2))];
 
     expect(after(end, repeat)).toMatchObject({ status: "resolved", lateFiringAt: 10.1 * MINUTE });
-    expect(after(end, repeat, told(10.3, ended("a", 1.2, 10)))).toEqual(end);
+    expect(after(end, repeat, notification(10.3, ended("a", 1.2, 10)))).toEqual(end);
   });
 });
 
 describe("the end of an outage", () => {
   it.each(["a", "b"])("does not resolve a later outage of node %s that overtook it", (node) => {
-    const next = told(12, alert(node, 11));
-    expect(after(next, told(12.2, ended("a", 1, 10)))).toBe(next);
+    const next = notification(12, alert(node, 11));
+    expect(after(next, notification(12.2, ended("a", 1, 10)))).toBe(next);
   });
 
   it("replaces an earlier end when its start was never reported", () => {
-    const end = told(30, ended("a", 20, 29));
-    expect(after(told(10, ended("a", 1, 9)), end)).toStrictEqual(end);
+    const end = notification(30, ended("a", 20, 29));
+    expect(after(notification(10, ended("a", 1, 9)), end)).toStrictEqual(end);
   });
 });
 
 describe("an outage that comes back within a minute of its first start", () => {
   it("is a new incident when it began after the last notification", () => {
-    expect(after(told(1.2, alert("a", 1)), told(2, alert("a", 1.5)))?.earlier).toHaveLength(1);
+    expect(after(notification(1.2, alert("a", 1)), notification(2, alert("a", 1.5)))?.earlier).toHaveLength(1);
   });
 });

@@ -190,7 +190,7 @@ describe("a client's answer", () => {
     { status: 503, type: "canceled", reason: "timeout", retryable: true },
     { status: 500, type: "internal", reason: "server-error", retryable: true },
     { status: 401, type: "unauthorized", reason: "denied", retryable: false },
-  ])("tells Prometheus' own words of $type ($status)", async ({ status, type, reason, retryable }) => {
+  ])("quotes Prometheus' error message for $type ($status)", async ({ status, type, reason, retryable }) => {
     const words = `1:3: parse error\nwith ${TOKEN} and hvs.${"a".repeat(30)} in it`;
     await using server = await startRawServer(json(status, { status: "error", errorType: type, error: words }));
     const client = clientOf(server.address, LOGIN);

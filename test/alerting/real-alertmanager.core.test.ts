@@ -14,7 +14,7 @@ import { temporaryDirectory } from "../support/temporary-directory.ts";
 
 const TOKEN = "a-token-for-the-webhook";
 
-/** Gives the groups that the webhook tells, one at a time. */
+/** Returns the groups that the webhook reports, one at a time. */
 function groups() {
   const held: AlertGroup[] = [];
   let wake = () => {};

@@ -23,7 +23,7 @@ export function watchWorld(options: Partial<WatchOptions> = {}) {
   const store = createMemoryStore();
   let now = NOW;
   const clock = { now: () => now };
-  const told: string[] = [];
+  const notified: string[] = [];
   const replica = (differs: Partial<WatchOptions> = {}) => {
     let [sketch, memory] = [HEALTHY, undefined as Memory | undefined];
     const looks: boolean[] = [];
@@ -45,7 +45,7 @@ export function watchWorld(options: Partial<WatchOptions> = {}) {
       clusters: () => [{ name: "prod", look, lookedAt: async () => memory?.at }],
       posts: true,
       store,
-      onGroup: async ({ status }) => void told.push(status),
+      onGroup: async ({ status }) => void notified.push(status),
       clock,
       timers: { after },
       logger: silentLogger,
@@ -68,5 +68,5 @@ export function watchWorld(options: Partial<WatchOptions> = {}) {
       .flatMap((group) => group.alerts)
       .map(({ status, labels }) => `${status} ${labels["alertname"]} ${labels["vault_node"] ?? "prod"}`)
       .toSorted();
-  return { ...replica(), replica, store, clock, told, alerts };
+  return { ...replica(), replica, store, clock, told: notified, alerts };
 }

@@ -30,14 +30,14 @@ describe("the watch", () => {
     ["VaultQuorumAtRisk vault-2", STOPPED],
     ["VaultClusterUnreachable prod", CUT_OFF],
   ])("raises %s at the fifth look, once, and resolves it", async (alert, sketch) => {
-    const { see, alerts, told } = watchWorld();
+    const { see, alerts, told: notified } = watchWorld();
     await see(sketch, 20);
     expect(await alerts()).toEqual([]);
     await see(sketch, 5);
     expect(await alerts()).toEqual([`firing ${alert}`]);
     await see(sketch, 300);
     await see(HEALTHY, 60);
-    expect([await alerts(), told]).toEqual([[`resolved ${alert}`], ["firing", "resolved"]]);
+    expect([await alerts(), notified]).toEqual([[`resolved ${alert}`], ["firing", "resolved"]]);
   });
 
   it("counts from a node's stop, and then asks autopilot afresh", async () => {
@@ -113,10 +113,10 @@ describe("the watch", () => {
     ["a new leader's autopilot has not missed the node yet", STOPPED, JUST_STOPPED],
     ["it is unknown whether there is a leader", ELECTION, CUT_OFF],
   ])("does not resolve when %s", async (_name, fault, later) => {
-    const { see, told } = watchWorld();
+    const { see, told: notified } = watchWorld();
     await see(fault, 25);
     await see(later, 300);
-    expect(new Set(told)).toEqual(new Set(["firing"]));
+    expect(new Set(notified)).toEqual(new Set(["firing"]));
   });
 
   it("resolves for a node that was removed from raft", async () => {
@@ -127,21 +127,21 @@ describe("the watch", () => {
   });
 
   it("raises a problem again that comes back within a minute", async () => {
-    const { see, told } = watchWorld();
+    const { see, told: notified } = watchWorld();
     for (const sketch of [ONE_SEALED, HEALTHY, ONE_SEALED]) await see(sketch, 25);
-    expect(told).toEqual(["firing", "resolved", "firing"]);
+    expect(notified).toEqual(["firing", "resolved", "firing"]);
   });
 
   it("lets one replica write, and the other when that is gone", async () => {
-    const { see, replica, told } = watchWorld();
+    const { see, replica, told: notified } = watchWorld();
     const other = replica();
     for (let look = 0; look < 20; look++) {
       await see(ONE_SEALED, 5);
       await other.turn(look < 10 ? ONE_SEALED : HEALTHY);
     }
-    expect(told).toEqual(["firing"]);
+    expect(notified).toEqual(["firing"]);
     await other.see(HEALTHY, 20);
-    expect(told).toEqual(["firing", "resolved"]);
+    expect(notified).toEqual(["firing", "resolved"]);
   });
 });
 
@@ -253,10 +253,10 @@ describe("a watch that does not post", () => {
   });
 
   it("resolves what was posted before", async () => {
-    const { see, replica, told } = watchWorld();
+    const { see, replica, told: notified } = watchWorld();
     await see(ONE_SEALED, 25);
     await replica({ posts: false }).see(HEALTHY, 30);
-    expect(told).toEqual(["firing", "resolved"]);
+    expect(notified).toEqual(["firing", "resolved"]);
   });
 });
 

@@ -19,7 +19,7 @@ afterEach(async () => {
 
 async function start(changes: Partial<AlertmanagerOptions> = {}) {
   const { alerts } = createMemoryStore();
-  const told: AlertGroup[] = [];
+  const notified: AlertGroup[] = [];
   const logged: { message: string; facts: LogFacts | undefined }[] = [];
   const warned: typeof logged = [];
   const logger = {
@@ -31,7 +31,7 @@ async function start(changes: Partial<AlertmanagerOptions> = {}) {
     token: () => new Secret(TOKEN),
     store: alerts,
     clock: { now: () => NOW },
-    onGroup: (group) => void told.push(group),
+    onGroup: (group) => void notified.push(group),
     logger,
     ...changes,
   });
@@ -43,12 +43,12 @@ async function start(changes: Partial<AlertmanagerOptions> = {}) {
       headers: { "content-type": "application/json", authorization: `Bearer ${TOKEN}`, ...headers },
       body: typeof body === "string" ? body : JSON.stringify(body),
     });
-  return { alerts: changes.store ?? alerts, told, logged, warned, post, address: server.address };
+  return { alerts: changes.store ?? alerts, told: notified, logged, warned, post, address: server.address };
 }
 
 describe("a group from Alertmanager", () => {
-  it("is stored, told, and answered with 200", async () => {
-    const { alerts, told, post } = await start();
+  it("is stored, passed on, and acknowledged with 200", async () => {
+    const { alerts, told: notified, post } = await start();
     const answer = await post(payload());
     expect([answer.status, await answer.json()]).toEqual([200, { stored: true, alerts: 1 }]);
     const group: AlertGroup = {
@@ -68,31 +68,31 @@ describe("a group from Alertmanager", () => {
       ],
     };
     expect(await alerts.get(KEY)).toEqual(group);
-    expect(told).toEqual([group]);
+    expect(notified).toEqual([group]);
   });
 
   it("is in the store before the answer, and told after it", async () => {
     const order: string[] = [];
     const { alerts: memory } = createMemoryStore();
     const store = { ...memory, put: async (group: AlertGroup) => void (await memory.put(group), order.push("stored")) };
-    let tell = () => {};
+    let notify = () => {};
     const waits = new Promise<void>((resolve) => {
-      tell = resolve;
+      notify = resolve;
     });
     const { post } = await start({ store, onGroup: async () => void (await waits, order.push("told")) });
     await post(payload());
     order.push("answered");
-    tell();
+    notify();
     await waits;
     expect(order.slice(0, 2)).toEqual(["stored", "answered"]);
   });
 
-  it("may come twice: it is stored once, and told again, so that what a crash left undone is done", async () => {
-    const { alerts, told, post } = await start();
+  it("may come twice: it is stored once, and passed on again, so that what a crash left undone is done", async () => {
+    const { alerts, told: notified, post } = await start();
     await post(payload());
     await post(payload());
     expect(await alerts.list()).toHaveLength(1);
-    expect(told[1]).toEqual(told[0]);
+    expect(notified[1]).toEqual(notified[0]);
   });
 
   it("says when it and its alerts are resolved", async () => {
@@ -105,12 +105,12 @@ describe("a group from Alertmanager", () => {
     expect(group?.alerts[0]?.endsAt).toBe(Date.UTC(2026, 10, 22, 2, 10, 0));
   });
 
-  it("is never told as older than the store has it", async () => {
+  it("is never passed on in an older state than the stored one", async () => {
     const times = [NOW, NOW - 1];
-    const { told, post } = await start({ clock: { now: () => times.shift() ?? NOW } });
+    const { told: notified, post } = await start({ clock: { now: () => times.shift() ?? NOW } });
     await post(payload({ status: "resolved", alerts: [alert({ status: "resolved" })] }));
     await post(payload());
-    expect(told.map(({ status }) => status)).toEqual(["resolved", "resolved"]);
+    expect(notified.map(({ status }) => status)).toEqual(["resolved", "resolved"]);
   });
 
   it("is resolved by a replica whose clock is behind that of the one that stored it", async () => {
@@ -183,14 +183,14 @@ describe("a stranger", () => {
     { name: "with the token and more", authorization: `Bearer ${TOKEN}x` },
     { name: "with another scheme", authorization: `Basic ${TOKEN}` },
     { name: "with an empty token", authorization: "Bearer " },
-  ])("$name is refused with 401, and nothing is stored or told", async ({ authorization }) => {
-    const { alerts, told, post } = await start();
+  ])("$name is refused with 401, and nothing is stored or passed on", async ({ authorization }) => {
+    const { alerts, told: notified, post } = await start();
     const answer = await post(payload(), { authorization });
     expect(answer.status).toBe(401);
     expect(answer.headers.get("www-authenticate")).toBe("Bearer");
     expect(await answer.json()).toEqual({ error: expect.stringContaining("the bearer token is missing or wrong") });
     expect(await alerts.list()).toEqual([]);
-    expect(told).toEqual([]);
+    expect(notified).toEqual([]);
   });
 
   it("is refused when the token is empty, whatever is sent", async () => {
@@ -355,12 +355,12 @@ describe("a failure on our side", () => {
       },
     },
   ])("is answered with 503, so that Alertmanager tries again, when $name", async ({ changes, says }) => {
-    const { told, logged, post } = await start(changes);
+    const { told: notified, logged, post } = await start(changes);
     const answer = await post(payload());
     expect(answer.status).toBe(503);
     expect(await answer.text()).toMatch(says);
     expect(logged).toMatchObject([{ message: "alert group was not stored", facts: { reason: "denied" } }]);
-    expect(told).toEqual([]);
+    expect(notified).toEqual([]);
   });
 
   it.each([

@@ -68,7 +68,7 @@ describe("the alerts", () => {
     expect(marks).toHaveLength(rules.flatMap(({ expr }) => expr.match(/#\s*threshold/gu) ?? []).length);
   });
 
-  it("tell every problem that sealwatch finds", () => {
+  it("cover every problem that sealwatch finds", () => {
     const alerts = rules.map(({ alert }) => alert);
 
     expect(alerts).toEqual(expect.arrayContaining(PROBLEMS.flatMap(({ alert }) => alert ?? [])));
@@ -179,7 +179,7 @@ const sections = [...createCollectors({ backups: [] }), ...(await metricsSection
 const exported = sections.flatMap(({ families }) => families.map(({ name }) => name));
 
 describe.each(rules)("$alert", ({ expr, labels, annotations }) => {
-  it("has a severity, a summary, a link and a description that tells the next step", () => {
+  it("has a severity, a summary, a link and a description that gives the next step", () => {
     expect(SEVERITIES).toContain(labels["severity"]);
     expect(Object.keys(annotations).toSorted()).toEqual(["description", "runbook_url", "summary"]);
     expect(annotations["description"]).toContain("Next: ");

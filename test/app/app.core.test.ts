@@ -41,7 +41,7 @@ beforeAll(async () => {
 afterAll(async () => await directory[Symbol.asyncDispose]());
 
 describe("startApp", () => {
-  // Which files are open is told by /proc.
+  // /proc lists the open files.
   (process.platform === "linux" ? it : it.skip)(
     "ends what it had begun when the port is taken, and says what to do",
     async () => {

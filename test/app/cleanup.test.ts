@@ -18,7 +18,7 @@ describe("createCleanup", () => {
     expect(log).toEqual(["third begins", "third ends", "second", "first"]);
   });
 
-  it("goes on after a failure and tells of every one", async () => {
+  it("continues after a failure and reports every one", async () => {
     const { cleanup, log } = created();
     const [early, late] = [new Error("early"), new Error("late")];
     cleanup.add(async () => await Promise.reject(early));

@@ -77,7 +77,7 @@ describe("a gate", () => {
     expect(await pageAt(world, path, world.as("dave"))).toMatch(/>Approve<[^]*On call, and may approve.{1,20}dave/u);
   });
 
-  it("asks a Slack user group first if it is told to", async () => {
+  it("asks a Slack user group first if so configured", async () => {
     const groups = [{ name: "on-call", role: "approver", slackUserGroup: "S0ONCALL", askFirst: true }];
     await using world = await startSignInWorld({ access: { people: LISTED, groups } }, [
       { id: "S0ONCALL", handle: "on-call", users: [PEOPLE.dave] },

@@ -69,7 +69,7 @@ describe("runbooks.directories", () => {
     );
   });
 
-  it("tells of a folder that cannot be read, also when only one runbook is loaded", async () => {
+  it("reports a folder that cannot be read, also when only one runbook is loaded", async () => {
     await using own = await site({ directories: ["gone"] }, {});
     const { runbooks, findings } = await loadRunbook(await own.load(), "diagnose");
     expect(runbooks.has("diagnose")).toBe(true);

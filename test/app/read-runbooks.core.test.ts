@@ -31,7 +31,7 @@ describe("readRunbooks", () => {
     expect([...(await folder.read()).runbooks.keys()]).toEqual(["copy"]);
   });
 
-  it("tells of a folder that has gone", async () => {
+  it("reports a folder that has gone", async () => {
     await using folder = await folderWithOneRunbook();
     await folder.read();
     await rm(folder.path, { recursive: true });

@@ -1,6 +1,6 @@
 import type { LogFacts, Logger } from "../../src/lib/logger.ts";
 
-/** A logger that keeps what it is told: level, message and facts. */
+/** A logger that records each entry: level, message and facts. */
 export function recordingLogger(): {
   readonly logger: Logger;
   readonly entries: (readonly [string, string, LogFacts])[];

@@ -6,7 +6,7 @@ import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { writeSettings } from "./settings-files.ts";
 
 describe("/metrics of the program", () => {
-  it("tells of runs: what is open from the store, and what became of approvals, from 0 on", async () => {
+  it("exports open runs from the store, and counts approval outcomes from 0", async () => {
     await using directory = await temporaryDirectory();
     const settings = await (await writeSettings(directory.path)).load();
     const app = await startWholeApp({ settings, env: {}, logger: silentLogger });

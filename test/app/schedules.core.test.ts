@@ -48,7 +48,7 @@ describe("a wrong schedule", () => {
     });
   });
 
-  it("is told by the server, which takes schedules at a reload and keeps the others", async () => {
+  it("is reported by the server, which takes schedules at a reload and keeps the others", async () => {
     await using directory = await temporaryDirectory();
     const settings = await writeSettings(directory.path);
     const app = await startWholeApp({ settings: await settings.load(), env: {}, logger: recordingLogger().logger });

@@ -34,7 +34,7 @@ const isGate = byKey("run:R1/gate:step_down.1");
 const isEscalation = byKey("run:R1/escalate:gate:step_down.1");
 const REVERSIBLE = { notTheStarter: false, plan: { ...gate().plan, danger: "reversible" } } as const;
 
-/** Alice starts a run that stops at a gate; the user group S0MANAGERS is told when no one answers. */
+/** Alice starts a run that stops at a gate; the user group S0MANAGERS is notified when no one answers. */
 async function atGate(change: Partial<Gate>, known: PeopleWorld = openPeopleWorld(ACCESS)): Promise<World> {
   const world = await openWorld({}, { sameTime: true });
   await world.restart({
@@ -78,7 +78,7 @@ describe("a gate with an approver who is deactivated", () => {
     return known;
   };
 
-  it("mentions the others, and tells no one else yet", async () => {
+  it("mentions the others, and notifies no one else yet", async () => {
     await using world = await atGate({}, withoutBob());
     expect(mentioned(world.slack.messages().find(isGate))).toEqual(["U0CAROL", "U0DAVE"]);
     expect(world.slack.messages().filter(isEscalation)).toEqual([]);
@@ -89,14 +89,15 @@ describe("a gate with an approver who is deactivated", () => {
     { change: { approvals: 3 }, says: "*Too few who may approve can answer in Slack:* bob is deactivated" },
   ])("says on gate and card, and at once to escalateTo: $says", async ({ change, says }) => {
     await using world = await atGate(change, withoutBob());
-    const told = await world.slack.waitForMessage(isEscalation);
-    expect(mentioned(told)).toEqual(["S0MANAGERS"]);
+    const escalation = await world.slack.waitForMessage(isEscalation);
+    expect(mentioned(escalation)).toEqual(["S0MANAGERS"]);
     const [card] = world.slack.messages();
-    for (const message of [card, world.slack.messages().find(isGate), told]) expect(textOf(message)).toContain(says);
+    for (const message of [card, world.slack.messages().find(isGate), escalation])
+      expect(textOf(message)).toContain(says);
     expect(JSON.stringify(world.slack.messages())).not.toContain("U0BOB");
   });
 
-  it("mentions the account and claims nothing while Slack does not tell", async () => {
+  it("mentions the account and claims nothing while the Slack lookup fails", async () => {
     const known = withoutBob();
     known.slack.down = true;
     await using world = await atGate({ groups: ["dba"] }, known);

@@ -71,20 +71,20 @@ describe("holderName", () => {
 describe("terminalUser", () => {
   it("is the operating system's user, not what an environment variable says", () => {
     expect(terminalUser()).toBe(userInfo().username);
-    const told = execFileSync(
+    const output = execFileSync(
       process.execPath,
       ["--input-type=module", "--eval", 'console.log((await import("./src/app/system.ts")).terminalUser())'],
       { env: { PATH: process.env["PATH"], USER: "stranger", LOGNAME: "stranger" }, encoding: "utf8" },
     );
-    expect(told.trim()).toBe(userInfo().username);
+    expect(output.trim()).toBe(userInfo().username);
   });
 
   (process.getuid?.() === 0 ? it : it.skip)("is `uid:N` for a user without a name", () => {
-    const told = execFileSync(
+    const output = execFileSync(
       process.execPath,
       ["--input-type=module", "--eval", 'console.log((await import("./src/app/system.ts")).terminalUser())'],
       { env: { PATH: process.env["PATH"] }, uid: 4009, gid: 4009, encoding: "utf8" },
     );
-    expect(told.trim()).toBe("uid:4009");
+    expect(output.trim()).toBe("uid:4009");
   });
 });

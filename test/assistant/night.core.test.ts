@@ -134,7 +134,7 @@ it("the engine refuses an assistant's approval, should a tool ever pass one on",
   expect(answer).toMatchObject({ ok: false, why: "an assistant may only read; a person must do this" });
 });
 
-it("has told the assistants no secret", () => {
+it("has revealed no secret to the assistants", () => {
   expect(heard.length).toBeGreaterThan(20);
   expect(world.secrets.filter((secret) => heard.join("\n").includes(secret)).length).toBe(0);
 });

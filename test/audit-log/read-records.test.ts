@@ -111,7 +111,7 @@ describe("a log gives the same answer", () => {
   });
 });
 
-describe("a line that cannot be read is told with its number", () => {
+describe("a line that cannot be read is reported with its number", () => {
   const parts = cri(lineOf("long", LONG));
   const [first, last] = [cri(lineOf("first")), cri(lineOf("last"))];
 

@@ -139,7 +139,7 @@ describe("lines that are no good", () => {
     expect(await search([...lacking.map((each) => JSON.stringify(each)), record()])).toMatchObject({ unreadable: 3 });
   });
 
-  it("may have something in front that a device was told to write there", async () => {
+  it("may have a prefix that is configured on the device", async () => {
     expect(await search([`@cee: ${record()}`])).toMatchObject({ requests: 1, unreadable: 0 });
   });
 
@@ -220,7 +220,7 @@ describe("a search", () => {
     expect(actors.map(({ displayName }) => displayName)).toEqual(finds);
   });
 
-  it("tells whom it looked for from who only mentions them", async () => {
+  it("distinguishes the wanted actors from those that only mention them", async () => {
     const values = { plain: new Set(["x"]), hashes: new Set(["hmac-sha256:aaaa11"]) };
     const admin = pair({ accessor: "hmac-sha256:dddd44", name: "admin", data: { accessor: "hmac-sha256:aaaa11" } });
     const { actors } = await search([...lines, ...admin], { filter: { values } });
@@ -247,7 +247,7 @@ describe("a search", () => {
     expect(found.unlisted).toBeGreaterThan(0);
   });
 
-  it("reads plain files, packed ones, and packed ones one behind the other, and tells what it read", async () => {
+  it("reads plain files, packed ones, and packed ones one behind the other, and reports what it read", async () => {
     await using directory = await temporaryDirectory();
     const text = `${record()}\n`;
     const files = {

@@ -284,7 +284,7 @@ describe("a bucket whose server", () => {
 });
 
 describe("keys that cannot be read", () => {
-  it("are told in the words of whoever reads them, and the server is not asked", async () => {
+  it("are reported with their reader's message, and no request is sent", async () => {
     await using server = await serveHttp(say(500, ""));
     const unread = new FailureError({ reason: "not-found", retryable: true, message: "cannot read the secret" });
 

@@ -52,7 +52,7 @@ export async function openS3Place(
     destination: createS3Place(s3Options(endpoint, Bucket, more)),
     put: async (Key, bytes = 2000) =>
       void (await client.send(new PutObjectCommand({ Bucket, Key, Body: Buffer.alloc(bytes, "x") }))),
-    // S3 tells whole seconds: the next object is newer only in the next one.
+    // S3 reports whole seconds: the next object is newer only in the next one.
     tick: async () => {
       const second = thisSecond();
       await waitFor("the next second", async () => await Promise.resolve(thisSecond() > second ? true : undefined));

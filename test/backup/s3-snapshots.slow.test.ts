@@ -112,7 +112,7 @@ describeWith(["moto"], "snapshots in a bucket of a real S3 server", () => {
     expect(await on.place.find("night.snap", { signal })).toBeUndefined();
   });
 
-  it("says what is wrong with the bucket, and tells no key", async () => {
+  it("says what is wrong with the bucket, and reveals no key", async () => {
     const place = createStoredSnapshots(createS3Place(optionsOf("nowhere")).storage);
     const failed = await place.save("night.snap", inPieces(FILE, 50), { signal }).catch((error: unknown) => error);
     expect(failed).toMatchObject({ reason: "not-found", message: expect.stringContaining("no such bucket") });

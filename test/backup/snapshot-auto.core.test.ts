@@ -71,18 +71,18 @@ async function startEnterprise() {
   const clusters = openClusters([config], { env, identityMemory, logger: silentLogger });
   const [destination] = config.backups.map((backup) => openPlace(backup, { env, cluster: () => clusters.all[0] }));
   if (destination === undefined) throw new Error("there is no place");
-  const tell = (data: object): void => void (status = json(200, { data }));
+  const setStatus = (data: object): void => void (status = json(200, { data }));
   return {
     server,
     config,
     environment: { env, clusters: clusters.byName },
     destination,
-    tell,
+    tell: setStatus,
     reportAfter: async (data: object) => {
-      tell(data);
+      setStatus(data);
       return (await destination.list(never)).report;
     },
-    put: async () => await Promise.resolve(tell(attempt(new Date().toISOString()))),
+    put: async () => await Promise.resolve(setStatus(attempt(new Date().toISOString()))),
     remove: async () => await Promise.resolve(void (status = json(404, { errors: [] }))),
     [Symbol.asyncDispose]: async () => {
       await clusters.close();

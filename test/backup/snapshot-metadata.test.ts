@@ -18,7 +18,7 @@ function world() {
 }
 
 describe("the metadata beside a snapshot", () => {
-  it("is missing until it is written, and leaves out what the node did not tell", async () => {
+  it("is missing until it is written, and leaves out what the node did not report", async () => {
     const { save, read } = world();
     expect(await read()).toBeUndefined();
     const { bytes, sha256 } = await save(2000);

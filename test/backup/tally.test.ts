@@ -73,7 +73,7 @@ describe("createTally", () => {
     { name: "the same size, written later", copy: { content: "x-3", modifiedMs: 9, sizeBytes: 2000 }, current: true },
     { name: "the same size, written before", copy: { content: "x-3", modifiedMs: 1, sizeBytes: 2000 }, current: false },
     { name: "another size, written later", copy: { content: "x-3", modifiedMs: 9, sizeBytes: 2001 }, current: false },
-  ])("tells whether a copy called latest is the newest: $name", ({ copy, current }) => {
+  ])("reports whether a copy called latest is the newest: $name", ({ copy, current }) => {
     const newest = { name: "2.snap", modifiedMs: 2, sizeBytes: 2000, content: "2" };
 
     const { pointerCurrent } = tallied([

@@ -6,7 +6,7 @@ import { openVerifier } from "../../src/app/backup-proofs.ts";
 import { openPlace } from "../../src/app/backups.ts";
 import { findLastGood } from "../../src/backup/last-good.ts";
 import { Backup } from "../../src/config/sections/backup/backup.ts";
-import { tellVerification } from "../../src/diagnosis/backup-words.ts";
+import { describeVerification } from "../../src/diagnosis/backup-words.ts";
 
 const { signal } = new AbortController();
 
@@ -37,7 +37,7 @@ describe("a bucket", () => {
 
     for (const each of [listing, verifier?.judge(listing) ?? listing]) {
       expect(each).toMatchObject({ objects: 1, doubt: "archived" });
-      expect(tellVerification(each, undefined)).toBe("unverified: it is archived");
+      expect(describeVerification(each, undefined)).toBe("unverified: it is archived");
     }
     expect((await findLastGood([place], { signal })).unread.join()).toMatch(/is archived; .*restore-object/u);
   });

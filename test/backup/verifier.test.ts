@@ -61,7 +61,7 @@ function hungRead(content: Buffer) {
 }
 
 describe("the verification of a destination", () => {
-  it("reads the newest backup once, and no older one, and tells its index and seal", async () => {
+  it("reads the newest backup once, and no older one, and reports its index and seal", async () => {
     const { put, look, reads, verifier, logged } = verifierOf();
     put("a.snap", WHOLE, 2 * HOUR);
     const newest = makeSnapshot({ index: 77, seal: { type: "awskms", keyId: "key-1" } });
@@ -202,7 +202,7 @@ describe("a read that fails", () => {
     expect(logged).toEqual(["cannot verify a backup: a.snap"]);
   });
 
-  it("by hanging is told after two minutes, also of newer backups, and no second read is added to it", async () => {
+  it("by hanging is reported after two minutes, also of newer backups, and no second read is added to it", async () => {
     const { put, list, look, next, reads, time, verifier } = verifierOf();
     const { source, release } = hungRead(WHOLE);
     put("a.snap", WHOLE, 2 * HOUR);

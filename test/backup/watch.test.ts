@@ -68,7 +68,7 @@ describe("createBackupWatch", () => {
     ]);
   });
 
-  it("lists at once when told of a change, or right after the listing that may have missed it", async () => {
+  it("lists at once when notified of a change, or right after the listing that may have missed it", async () => {
     const { destination, held } = heldDestination();
     const { watch, time } = watchOf(destination);
     watch.listNow?.();

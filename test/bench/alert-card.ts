@@ -9,7 +9,7 @@ import { startSlackStandIn, type SlackStandIn } from "../../src/demo/slack/stand
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { serveProcess } from "../acceptance/served-process.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
-import { median, tellLimit } from "./report.ts";
+import { median, reportLimit } from "./report.ts";
 
 const ROUNDS = 30;
 /** Slack takes one post a second in a channel: a card that waited for its turn would measure the pace and not us. */
@@ -37,7 +37,7 @@ function groupOf(name: string, count: number): unknown {
   return { version: "4", groupKey: `{}:{group="${name}"}`, status: "firing", receiver: "sealwatch", ...common, alerts };
 }
 
-async function tell(address: string, group: unknown): Promise<void> {
+async function postAlert(address: string, group: unknown): Promise<void> {
   const answer = await fetch(`${address}/alertmanager`, {
     method: "POST",
     headers: { authorization: `Bearer ${WEBHOOK_TOKEN}`, "content-type": "application/json" },
@@ -60,7 +60,7 @@ async function barePost(slack: SlackStandIn): Promise<number> {
 async function card(slack: SlackStandIn, address: string, name: string): Promise<number> {
   const began = performance.now();
   const seen = slack.waitForMessage((message) => JSON.stringify(message.blocks).includes(`(${name})`), 20_000);
-  await Promise.all([tell(address, groupOf(name, 1)), seen]);
+  await Promise.all([postAlert(address, groupOf(name, 1)), seen]);
   return performance.now() - began;
 }
 
@@ -102,11 +102,11 @@ const worst = [...ours].sort((left, right) => right - left)[Math.ceil(ROUNDS / 2
 write(
   `webhook to card: p50 ${median(ours).toFixed(1)} ms, p95 ${worst.toFixed(1)} ms; a bare post ${median(floor).toFixed(1)} ms`,
 );
-tellLimit("webhook to card: p50 above a bare post", extra, ALLOWED_MS, "ms");
+reportLimit("webhook to card: p50 above a bare post", extra, ALLOWED_MS, "ms");
 
 const names = Array.from({ length: GROUPS }, (_, index) => `burst-${index}`);
 const began = performance.now();
-await Promise.all(names.map(async (name) => await tell(served.address, groupOf(name, ALERTS_A_GROUP))));
+await Promise.all(names.map(async (name) => await postAlert(served.address, groupOf(name, ALERTS_A_GROUP))));
 const taken = performance.now() - began;
 const cardsOf = (name: string): number =>
   slack.messages().filter((message) => JSON.stringify(message.blocks).includes(`(${name})`)).length;
@@ -118,5 +118,5 @@ const shownMs = performance.now() - began;
 const twice = names.filter((name) => cardsOf(name) > 1).length;
 const burst = `${GROUPS * ALERTS_A_GROUP} alerts in ${GROUPS} groups at once`;
 write(`${burst}: all taken after ${Math.round(taken)} ms`);
-tellLimit(`${burst}: every card is there after`, shownMs / 1000, 60, "s");
-tellLimit(`${burst}: groups with a second card`, twice, 0, "");
+reportLimit(`${burst}: every card is there after`, shownMs / 1000, 60, "s");
+reportLimit(`${burst}: groups with a second card`, twice, 0, "");

@@ -10,7 +10,7 @@ import { audited, INTERVAL_MS, startPacedWatch } from "../exporter/paced-watch.t
 import { buildProgram, buildRelease } from "./built.ts";
 import { startDirect, startExporter, type Side } from "./cost-sides.ts";
 import { processorMs, rssMbOf, timed } from "./processes.ts";
-import { median, tell, tellLimit } from "./report.ts";
+import { median, reportRow, reportLimit } from "./report.ts";
 import { grow, startBenchCluster } from "./sized-cluster.ts";
 
 const BASELINE = "934bb50c";
@@ -44,9 +44,9 @@ async function count(cluster: OpenBaoCluster, { name, intervals, auditMb }: type
   if (paths.length < intervals)
     throw new Error("cannot count audited requests: the log lacks scrapes; run it again if the leader changed");
   const what = `${cluster.product}, ${name}, two scrapers`;
-  tellLimit(`${what}: audited requests in 15 s, mean`, paths.length / intervals, 5, "");
-  tellLimit(`${what}: audit log in a day`, ((bytes / 1e6) * 86_400_000) / (intervals * INTERVAL_MS), auditMb, "MB");
-  tellLimit(`${what}: raft writes in 15 s, median`, median(writes), 0, "");
+  reportLimit(`${what}: audited requests in 15 s, mean`, paths.length / intervals, 5, "");
+  reportLimit(`${what}: audit log in a day`, ((bytes / 1e6) * 86_400_000) / (intervals * INTERVAL_MS), auditMb, "MB");
+  reportLimit(`${what}: raft writes in 15 s, median`, median(writes), 0, "");
 }
 
 /** `ownMs` covers a whole interval. */
@@ -87,7 +87,7 @@ async function compare(cluster: OpenBaoCluster, size: typeof USUAL): Promise<num
   const what = `vault, ${size.name}`;
   const ratio = (title: string, figure: keyof Slot, [side, floor]: readonly Side[], atMost: number): void => {
     const idle = of(undefined, figure);
-    tell({
+    reportRow({
       what: `${what}: ${title}`,
       unit: "ms",
       ours: of(side, figure) - idle,
@@ -96,7 +96,7 @@ async function compare(cluster: OpenBaoCluster, size: typeof USUAL): Promise<num
     });
   };
   const perNode = { ours: of(ours, "connections") / 3, floor: of(old, "connections") / 3 };
-  tell({
+  reportRow({
     what: `${what}: new connections per node and scrape, beside ${BASELINE}`,
     unit: "",
     ...perNode,
@@ -107,12 +107,12 @@ async function compare(cluster: OpenBaoCluster, size: typeof USUAL): Promise<num
   ratio(`sealwatch's CPU in 15 s, beside ${BASELINE}`, "ownMs", [ours, old], 0.5);
   ratio("scrape time, beside the direct scrape", "scrapeMs", [ours, direct], 2);
   const rssMb = await rssMbOf(ours);
-  tellLimit(`${what}: memory`, rssMb, 150, "MB");
+  reportLimit(`${what}: memory`, rssMb, 150, "MB");
 
   const leader = await cluster.activeNode();
   const standby = cluster.nodes.find(({ name }) => name !== leader.name);
   standby?.suspend();
-  tellLimit(
+  reportLimit(
     `${what}: first scrape with a frozen standby`,
     await timed(ours.scrape).finally(standby?.resume),
     3500,
@@ -129,7 +129,7 @@ if (COUNTS) {
   await count(cluster, USUAL);
   await using ours = await startExporter(cluster, PROGRAM);
   const of = await takeTurns(cluster, [ours], 1);
-  tellLimit("openbao, usual: new connections per node and scrape", of(ours, "connections") / 3, 1, "");
+  reportLimit("openbao, usual: new connections per node and scrape", of(ours, "connections") / 3, 1, "");
 }
 await using cluster = await startBenchCluster("vault");
 await grow(cluster, EMPTY, USUAL);
@@ -137,7 +137,7 @@ if (COUNTS) await count(cluster, USUAL);
 const floor = await compare(cluster, USUAL);
 await grow(cluster, USUAL, LARGE);
 if (COUNTS) await count(cluster, LARGE);
-tell({
+reportRow({
   what: "vault: memory, large beside usual",
   unit: "MB",
   ours: await compare(cluster, LARGE),

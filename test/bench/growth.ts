@@ -14,7 +14,7 @@ import { openSqliteStore } from "../../src/runs/store/sqlite/open.ts";
 import { startSimulatedCluster } from "../../src/sandbox/vault/simulated-cluster.ts";
 import { said, summary } from "../runs/store/run-fixtures.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
-import { median, tell } from "./report.ts";
+import { median, reportRow } from "./report.ts";
 
 /** Prepares a task of this size. */
 type Prepare = (size: number) => Promise<() => unknown>;
@@ -31,7 +31,7 @@ const range = (length: number): readonly number[] => Array.from({ length }, (_, 
 async function compare(what: string, [small, large, atMost]: readonly [number, number, number], prepare: Prepare) {
   const floor = await timed(await prepare(small));
   const ours = await timed(await prepare(large));
-  tell({ what: `${what}: ${large} against ${small}`, unit: "ms", ours, floor, target: { atMost } });
+  reportRow({ what: `${what}: ${large} against ${small}`, unit: "ms", ours, floor, target: { atMost } });
 }
 
 async function timed(task: () => unknown): Promise<number> {

@@ -5,7 +5,7 @@
  * The node is a fake that answers from memory, and each side a process of its own; sides take turns, so that a busy machine slows both.
  */
 import { measureSide, startServer } from "./processes.ts";
-import { percentile, report, tell, tellLimit, type Measured } from "./report.ts";
+import { percentile, report, reportRow, reportLimit, type Measured } from "./report.ts";
 
 const LEASES = 500_000;
 
@@ -42,7 +42,7 @@ async function walks(prefixes: number, what: string): Promise<void> {
   const peakMb = Math.max(parsed.ours.rssMb, unread.ours.rssMb);
   const overRest = peakMb - (await measure("rest", node.address)).rssMb;
   write(`RSS of the walk of ${what}: ${overRest.toFixed(0)} MB over rest`);
-  tellLimit(`walk of ${what}: RSS above bare requests`, peakMb - unread.floor.rssMb, 64, "MB");
+  reportLimit(`walk of ${what}: RSS above bare requests`, peakMb - unread.floor.rssMb, 64, "MB");
 }
 
 async function scrapes(): Promise<void> {
@@ -53,8 +53,8 @@ async function scrapes(): Promise<void> {
     ours: percentile(ours.rounds, part),
     floor: percentile(floor.rounds, part),
   });
-  tell({ what: "/metrics during a walk, against idle: p50", ...sides(0.5) });
-  tell({ what: "/metrics during a walk, against idle: p99", ...sides(0.99), target: { atMost: 1.3 } });
+  reportRow({ what: "/metrics during a walk, against idle: p50", ...sides(0.5) });
+  reportRow({ what: "/metrics during a walk, against idle: p99", ...sides(0.99), target: { atMost: 1.3 } });
 }
 
 await walks(200, `${LEASES} leases below 200 prefixes`);

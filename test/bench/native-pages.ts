@@ -9,8 +9,9 @@ const VERSIONS = 8;
 const CHANGING = 3;
 
 /**
- * The recorded pages of five nodes, each made so large by repeating Vault's families under other names, and each in several versions, as a node
- * tells them at one scrape after the other: the series stay and some values change. The second node is the active one.
+ * The recorded pages of five nodes, each made so large by repeating Vault's families under other names, and each in
+ * several versions, as a node serves them at one scrape after the other: the series stay and some values change. The
+ * second node is the active one.
  */
 export function changingPages(bytes: number): readonly (readonly Buffer[])[] {
   return NAMES.map((name) => {

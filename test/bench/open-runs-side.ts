@@ -10,7 +10,7 @@ import { keepHeapSmall } from "../../src/lib/package/small-heap.ts";
 import type { Actor } from "../../src/people/access/person.ts";
 import type { RunEvent } from "../../src/runs/engine/events.ts";
 
-/** What the side is told. */
+/** The settings of the measured process. */
 export type OpenRunsSetup = {
   readonly directory: string;
   readonly apiUrl: string;

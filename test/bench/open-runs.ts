@@ -9,7 +9,7 @@ import { startSimulatedCluster } from "../../src/sandbox/vault/simulated-cluster
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { buildSide } from "./built.ts";
 import type { OpenRunsResult } from "./open-runs-side.ts";
-import { tellLimit } from "./report.ts";
+import { reportLimit } from "./report.ts";
 
 const CLUSTERS = 20;
 const TARGET = { rssMb: 200, updatesAMinute: 40, appendMs: 20 };
@@ -52,6 +52,6 @@ if (child.exitCode === null) await once(child, "exit");
 await Promise.all(clusters.map(async (cluster) => await cluster[Symbol.asyncDispose]()));
 
 const what = `${result.open} open runs on ${CLUSTERS} clusters, ${result.moving} moving`;
-tellLimit(`${what}: RSS`, result.rssMb, TARGET.rssMb, "MB");
-tellLimit(`${what}: chat.update in any minute`, inAnyMinute, TARGET.updatesAMinute, "");
-tellLimit(`${what}: p99 of an append`, result.appendP99Ms, TARGET.appendMs, "ms");
+reportLimit(`${what}: RSS`, result.rssMb, TARGET.rssMb, "MB");
+reportLimit(`${what}: chat.update in any minute`, inAnyMinute, TARGET.updatesAMinute, "");
+reportLimit(`${what}: p99 of an append`, result.appendP99Ms, TARGET.appendMs, "ms");

@@ -5,7 +5,7 @@
 import { execFile } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { median, tell } from "./report.ts";
+import { median, reportRow } from "./report.ts";
 
 type Side = { readonly rounds: readonly number[]; readonly rssMb: number; readonly growthMb: number };
 
@@ -22,9 +22,9 @@ for (const bytes of [50_000, MEGABYTE]) {
   const look = await measure("look", bytes);
   const merge = await measure("merge", bytes);
   const sides = { unit: "MB/s", ours: median(merge.rounds), floor: median(look.rounds) };
-  tell({ what: `merging 5 pages of ${bytes / 1000} kB; floor: look at each byte`, ...sides, target: TARGET });
+  reportRow({ what: `merging 5 pages of ${bytes / 1000} kB; floor: look at each byte`, ...sides, target: TARGET });
   const parse = await measure("parse", bytes);
-  tell({ what: "the same pages, only checking and splitting the lines", ...sides, ours: median(parse.rounds) });
+  reportRow({ what: "the same pages, only checking and splitting the lines", ...sides, ours: median(parse.rounds) });
 }
 const large = await measure("merge", 10 * MEGABYTE);
 process.stdout.write(

@@ -10,7 +10,7 @@ import { startLoopbackServer } from "../support/loopback-server.ts";
 import { startPrometheus } from "../support/prometheus.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { readPage, rssMbOf, serveWith, startServer, timed } from "./processes.ts";
-import { median, tell } from "./report.ts";
+import { median, reportRow } from "./report.ts";
 
 const ROUNDS = 300;
 const SCRAPES = 30;
@@ -36,8 +36,8 @@ async function besideBlackbox(command: string): Promise<void> {
     ours.push(await timed(async () => await readPage(`${program.address}/metrics`, /^sealwatch_node_sealed\{.* 0$/mu)));
   }
   const what = "state of 5 nodes, beside 5 probes of blackbox_exporter";
-  tell({ what: `${what}: p50`, unit: "ms", ours: median(ours), floor: median(floor) });
-  tell({ what: `${what}: RSS`, unit: "MB", ours: await rssMbOf(program), floor: await rssMbOf(blackbox.process) });
+  reportRow({ what: `${what}: p50`, unit: "ms", ours: median(ours), floor: median(floor) });
+  reportRow({ what: `${what}: RSS`, unit: "MB", ours: await rssMbOf(program), floor: await rssMbOf(blackbox.process) });
 }
 
 async function besidePrometheus(): Promise<void> {
@@ -51,7 +51,7 @@ async function besidePrometheus(): Promise<void> {
   const msOf = async (job: string): Promise<number> =>
     1000 * (await valueOf(`sum(quantile_over_time(0.5, scrape_duration_seconds{job="${job}"}[5m]))`));
   const what = "Prometheus' scrape of sealwatch, beside the sum of its scrapes of 5 nodes: p50";
-  tell({ what, unit: "ms", ours: await msOf("sealwatch"), floor: await msOf("nodes") });
+  reportRow({ what, unit: "ms", ours: await msOf("sealwatch"), floor: await msOf("nodes") });
 }
 
 const blackbox = findBinary("blackbox");

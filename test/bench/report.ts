@@ -22,8 +22,8 @@ export type Row = {
     { readonly atMost: number; readonly of?: "ours" } | { readonly atLeast: number; readonly of?: "ours" };
 };
 
-/** Tells the table's next line to whoever started the bench, and writes it. */
-export function tell(row: Row): void {
+/** Reports the table's next line to whoever started the bench, and writes it. */
+export function reportRow(row: Row): void {
   if (process.send === undefined) process.stdout.write(`${lineOf(row).join("  ")}\n`);
   else process.send(row);
 }
@@ -35,9 +35,9 @@ export function isMet({ ours, floor = Number.NaN, target }: Row): boolean | unde
   return "atMost" in target ? value <= target.atMost : value >= target.atLeast;
 }
 
-/** Tells a line without a floor: a figure that must not be above a limit. */
-export function tellLimit(what: string, ours: number, atMost: number, unit: string): void {
-  tell({ what, unit, ours, target: { atMost, of: "ours" } });
+/** Reports a line without a floor: a figure that must not be above a limit. */
+export function reportLimit(what: string, ours: number, atMost: number, unit: string): void {
+  reportRow({ what, unit, ours, target: { atMost, of: "ours" } });
 }
 
 /** Gives a line of the table as words. */

@@ -13,7 +13,7 @@ import { auditLog } from "./audit-log-lines.ts";
 import { startFakeS3 } from "./fake-s3.ts";
 import { POD_SETTINGS } from "./pod-settings.ts";
 import { measureSide, readPage, rssMbOf, serveWith, startServer, timed, TOKEN } from "./processes.ts";
-import { median, tell, type Measured } from "./report.ts";
+import { median, reportRow, type Measured } from "./report.ts";
 
 /** What the garbage collector's heap may add where nothing is kept. */
 const FLAT = 2;
@@ -46,7 +46,7 @@ for (const { what, sizes, isStream, measure } of SCALES.filter((scale) => scale.
   const [small, large] = sizes;
   const [floor, ours] = [await measure(small), await measure(large)];
   const name = `${what}: ${large} against ${small}`;
-  tell({
+  reportRow({
     what: name,
     unit: "ms",
     ours: median(ours.rounds),
@@ -54,7 +54,7 @@ for (const { what, sizes, isStream, measure } of SCALES.filter((scale) => scale.
     target: { atMost: large / small },
   });
   const atMost = isStream ? FLAT : large / small;
-  tell({ what: `${name}, RSS`, unit: "MB", ours: ours.rssMb, floor: floor.rssMb, target: { atMost } });
+  reportRow({ what: `${name}, RSS`, unit: "MB", ours: ours.rssMb, floor: floor.rssMb, target: { atMost } });
 }
 
 async function scrapeSimulated(count: number, nodes: number): Promise<Measured> {

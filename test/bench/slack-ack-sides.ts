@@ -19,9 +19,9 @@ export async function startSide(kind: "api" | "bare" | "ours", apiUrl = "", dela
   return {
     url,
     cpuUs: async () => {
-      const told = once(child, "message");
+      const reply = once(child, "message");
       child.send("cpu");
-      const [microseconds] = (await told) as [number];
+      const [microseconds] = (await reply) as [number];
       return microseconds;
     },
     [Symbol.asyncDispose]: async () => {

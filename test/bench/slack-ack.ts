@@ -7,7 +7,7 @@
 import { Agent } from "node:http";
 import { postAtRate, type Waits } from "./slack-ack-load.ts";
 import { startSide, type Side } from "./slack-ack-sides.ts";
-import { median, tell, tellLimit } from "./report.ts";
+import { median, reportRow, reportLimit } from "./report.ts";
 
 const TURNS = 10;
 const TURN_SECONDS = 4;
@@ -52,8 +52,8 @@ function figures(measured: Measured, kind: Kind): string {
 
 function compare(what: string, kind: Kind, floor: Measured, ours: Measured): void {
   const sides = { ours: ofAll(ours, kind, 0.99), floor: ofAll(floor, kind, 0.99) };
-  tell({ what: `${what}: p99, beside bare Bolt`, unit: "ms", ...sides, target: { atMost: RATIO } });
-  tell({ what: `${what}: p99 of a second bare Bolt`, unit: "ms", ...sides, ours: ofAll(of(twin), kind, 0.99) });
+  reportRow({ what: `${what}: p99, beside bare Bolt`, unit: "ms", ...sides, target: { atMost: RATIO } });
+  reportRow({ what: `${what}: p99 of a second bare Bolt`, unit: "ms", ...sides, ours: ofAll(of(twin), kind, 0.99) });
   write(`${what}: bare Bolt ${figures(floor, kind)}; ours ${figures(ours, kind)}`);
 }
 
@@ -82,7 +82,7 @@ write(
   `processor's time for a request and all that follows it: bare Bolt ${median(of(bare).cpuUs).toFixed(0)} us, ours ${median(of(ours).cpuUs).toFixed(0)} us`,
 );
 const slowest = Math.max(ofAll(of(slow), "commands", 0.99), ofAll(of(slow), "clicks", 0.99));
-tellLimit(
+reportLimit(
   `the same, ${STORM_PER_SECOND} a second, with a store that takes ${SLOW_MS} ms more: p99`,
   slowest,
   300,

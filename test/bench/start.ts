@@ -13,7 +13,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { startSimulatedCluster } from "../../src/sandbox/vault/simulated-cluster.ts";
 import { buildProgram, buildSide } from "./built.ts";
-import { median, tell } from "./report.ts";
+import { median, reportRow } from "./report.ts";
 
 const TURNS = 7;
 const POLL_MS = 2;
@@ -152,5 +152,5 @@ write(
 process.exitCode = unwanted.length === 0 ? 0 : 1;
 
 const bare = { unit: "ms", floor: median(floor), target: { atMost: 5 } };
-tell({ what: "start until ready, beside a bare prom-client server", ours: median(built), ...bare });
-tell({ what: "the same, first start of a version", ours: median(first), ...bare });
+reportRow({ what: "start until ready, beside a bare prom-client server", ours: median(built), ...bare });
+reportRow({ what: "the same, first start of a version", ours: median(first), ...bare });

@@ -12,7 +12,7 @@ import { createChaosService } from "../acceptance/chaos/chaos-world.ts";
 import { startCountingVault } from "../acceptance/chaos/counting-vault.ts";
 import { startRunner, type RunnerProcess } from "../acceptance/chaos/runner-process.ts";
 import { ROLE, startPostgresql } from "../support/postgresql.ts";
-import { tellLimit } from "./report.ts";
+import { reportLimit } from "./report.ts";
 
 const approver = (name: string) => ({ id: name, name, role: "approver" as const, groups: [] });
 
@@ -71,6 +71,6 @@ async function takeOver(what: string, signal: "SIGKILL" | "SIGSTOP"): Promise<vo
   const hasEnded = async () => (await people.get(runId))?.run.status === "finished" || undefined;
   await waitFor("the end of the run", hasEnded, { timeoutMs: 120_000, everyMs: 100 });
 
-  tellLimit(`${what} in a call: another has finished its run after`, (performance.now() - killedAt) / 1000, 45, "s");
-  tellLimit(`${what} in a call: repeated calls`, (vault.arrived.get("c0") ?? Number.NaN) - 1, 0, "");
+  reportLimit(`${what} in a call: another has finished its run after`, (performance.now() - killedAt) / 1000, 45, "s");
+  reportLimit(`${what} in a call: repeated calls`, (vault.arrived.get("c0") ?? Number.NaN) - 1, 0, "");
 }

@@ -14,7 +14,7 @@ import { startLoopbackServer } from "../support/loopback-server.ts";
 import { waitUntilSettled } from "../support/settled.ts";
 import { startShippedAlertmanager } from "../troubles/shipped-alertmanager.ts";
 import { buildProgram } from "./built.ts";
-import { tellLimit } from "./report.ts";
+import { reportLimit } from "./report.ts";
 
 const PATIENCE = { timeoutMs: 180_000, everyMs: 100 };
 const BUILT = { program: "dist/sealwatch.cjs" };
@@ -50,9 +50,9 @@ const [page, card, node] = await Promise.all([
 process.stderr.write(
   `cards, in s: sealed cluster ${card}, sealed node ${node}, quorum after a killed leader ${lost}\n`,
 );
-tellLimit("fault to page, cluster sealed", page, 45, "s");
-tellLimit("fault to Slack card, without Prometheus", Math.max(card, node, lost), 30, "s");
-tellLimit("pages and outage cards for an election and a restart", needless, 0, "");
+reportLimit("fault to page, cluster sealed", page, 45, "s");
+reportLimit("fault to Slack card, without Prometheus", Math.max(card, node, lost), 30, "s");
+reportLimit("pages and outage cards for an election and a restart", needless, 0, "");
 
 function hasCard(words: string): boolean {
   return slack.messages().some(({ text }) => text.includes(words));

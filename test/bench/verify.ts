@@ -13,14 +13,14 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { createGzip } from "node:zlib";
 import { head, makeSnapshot, padded, record, tar } from "../backup/make-snapshot.ts";
-import { median, tell } from "./report.ts";
+import { median, reportRow } from "./report.ts";
 
 const MEGABYTES = Number(process.argv[2] ?? 1000);
 const ROUNDS = 3;
 const MOST_MB_ABOVE_IDLE = 64;
 const MAIN = fileURLToPath(new URL("../../src/main.ts", import.meta.url));
 const PEAK_MEMORY = new URL("peak-memory.ts", import.meta.url).href;
-const TELL_RSS = `data:text/javascript,import { peakRssMb } from "${PEAK_MEMORY}"; process.on("exit", () => console.error(peakRssMb()))`;
+const PRINT_RSS = `data:text/javascript,import { peakRssMb } from "${PEAK_MEMORY}"; process.on("exit", () => console.error(peakRssMb()))`;
 const run = promisify(execFile);
 
 const cipher = createCipheriv("aes-128-ctr", Buffer.alloc(16), Buffer.alloc(16));
@@ -59,7 +59,7 @@ function* archive(): Generator<Buffer> {
 async function inspect(file: string): Promise<{ readonly leases: number; readonly rssMb: number }> {
   const { stdout, stderr } = await run(process.execPath, [
     "--import",
-    TELL_RSS,
+    PRINT_RSS,
     MAIN,
     "snapshot",
     "inspect",
@@ -85,9 +85,9 @@ async function compare(product: string, file: string, idleMb: number): Promise<v
   }
   const what = `verifying ${MEGABYTES} MB of ${product}`;
   const time = { ours: median(ours), floor: median(floor), target: { atMost: 1.3 } };
-  tell({ what: `${what}, beside gunzip | sha256sum`, unit: "ms", ...time });
+  reportRow({ what: `${what}, beside gunzip | sha256sum`, unit: "ms", ...time });
   const memory = { ours: aboveIdle, floor: MOST_MB_ABOVE_IDLE, target: { atMost: 1 } };
-  tell({ what: `${what}: memory above that for 16 KB, beside its limit`, unit: "MB", ...memory });
+  reportRow({ what: `${what}: memory above that for 16 KB, beside its limit`, unit: "MB", ...memory });
 }
 
 const directory = await mkdtemp(join(tmpdir(), "sealwatch-bench-"));

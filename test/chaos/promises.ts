@@ -22,12 +22,16 @@ const BUSY = new Set(["checking", "planning", "rechecking"]);
  * Scrapes a replica every second until the signal (P7). A scrape during which it was killed or frozen does not count.
  * Nor does one right after a freeze: the scrapes that Prometheus gave up meanwhile fill the limit of four for a moment.
  */
-export async function keepScraping(replica: Replica, signal: AbortSignal, tell: (finding: string | undefined) => void) {
+export async function keepScraping(
+  replica: Replica,
+  signal: AbortSignal,
+  report: (finding: string | undefined) => void,
+) {
   while (!signal.aborted) {
     const since = replica.runningSince();
     if (since !== undefined && performance.now() - since > BACKLOG_MS) {
       const finding = await scrape(replica);
-      if (since === replica.runningSince()) tell(finding);
+      if (since === replica.runningSince()) report(finding);
     }
     await delay(1000);
   }

@@ -1,6 +1,7 @@
 /*
- * Calls the program for many command lines in one process, which costs one start: `node lines-process.ts LINES.json TOLD.json`. Each line has the
- * real terminal; what reached the two streams is written to the second file, with every command of the program and its options.
+ * Calls the program for many command lines in one process, which costs one start: `node lines-process.ts LINES.json
+ * RESULTS.json`. Each line has the real terminal; what reached the two streams is written to the second file, with
+ * every command of the program and its options.
  */
 import { readFile, writeFile } from "node:fs/promises";
 import type { Command } from "commander";
@@ -20,24 +21,29 @@ export type Line = {
 };
 
 /** What came out of a line. */
-export type Told = { readonly code: number; readonly out: string; readonly err: string; readonly page: string };
+export type CommandResult = {
+  readonly code: number;
+  readonly out: string;
+  readonly err: string;
+  readonly page: string;
+};
 
 /** Ends only what hangs: on a busy machine the demo may need a minute to start. */
 const LONGEST_MS = 120_000;
 
-async function tell({ args, until, get, typed, env }: Line): Promise<Told> {
-  const told = { out: "", err: "", page: "" };
+async function runLine({ args, until, get, typed, env }: Line): Promise<CommandResult> {
+  const result = { out: "", err: "", page: "" };
   const ended = new AbortController();
   const end = async (): Promise<void> => {
-    const address = /listens on (?<address>\S+)/u.exec(told.err)?.groups?.["address"] ?? "";
-    if (get !== undefined) told.page = await (await fetch(address + get)).text();
+    const address = /listens on (?<address>\S+)/u.exec(result.err)?.groups?.["address"] ?? "";
+    if (get !== undefined) result.page = await (await fetch(address + get)).text();
     ended.abort();
     process.emit("SIGTERM", "SIGTERM");
   };
   let seen = until === undefined;
   const take = (stream: "out" | "err") => (text: string | Uint8Array) => {
-    told[stream] += String(text);
-    if (!seen && (told.out + told.err).includes(until ?? "")) {
+    result[stream] += String(text);
+    if (!seen && (result.out + result.err).includes(until ?? "")) {
       seen = true;
       setTimeout(() => void end(), 0);
     }
@@ -52,7 +58,7 @@ async function tell({ args, until, get, typed, env }: Line): Promise<Told> {
   const late = new Promise<number>((resolve) => void setTimeout(() => resolve(-1), LONGEST_MS).unref());
   try {
     const code = await Promise.race([main(args, { io, env: { ...process.env, ...env }, signal: ended.signal }), late]);
-    return { code, ...told };
+    return { code, ...result };
   } finally {
     // The streams' own ways to write are below.
     for (const stream of [stdout, stderr]) Reflect.deleteProperty(stream, "write");
@@ -64,10 +70,10 @@ function optionsOf(command: Command, path: readonly string[] = []): readonly str
   return [...own, ...command.commands.flatMap((each) => optionsOf(each, [...path, each.name()]))];
 }
 
-const [, , linesFile = "", toldFile = ""] = process.argv;
+const [, , linesFile = "", resultsFile = ""] = process.argv;
 const lines = JSON.parse(await readFile(linesFile, "utf8")) as readonly Line[];
-const told: Told[] = [];
-for (const line of lines) told.push(await tell(line));
+const result: CommandResult[] = [];
+for (const line of lines) result.push(await runLine(line));
 const cli = { io: createTerminal(), env: {}, signal: new AbortController().signal, done: () => {} };
-await writeFile(toldFile, JSON.stringify({ told, options: optionsOf(createProgram(cli)) }));
+await writeFile(resultsFile, JSON.stringify({ told: result, options: optionsOf(createProgram(cli)) }));
 process.exit(0);

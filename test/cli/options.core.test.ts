@@ -8,7 +8,7 @@ import { terminalUser } from "../../src/app/system.ts";
 import { attemptId, T0, toAttempted, toGate, toManual } from "../runs/engine/run-specification.ts";
 import { startClusterFiles, type ClusterFiles } from "./cluster-files.ts";
 import { keepRuns } from "./kept-runs.ts";
-import type { Line, Told } from "./lines-process.ts";
+import type { Line, CommandResult } from "./lines-process.ts";
 import { startSlackFiles, TOKENS } from "./slack-files.ts";
 
 /*
@@ -20,7 +20,7 @@ import { startSlackFiles, TOKENS } from "./slack-files.ts";
 type Case = Omit<Line, "args"> & {
   readonly without?: string;
   readonly with: string;
-  readonly shows: RegExp | ((told: Told) => boolean);
+  readonly shows: RegExp | ((captured: CommandResult) => boolean);
 };
 
 const SEARCH = "audit-log search --file audit.log";
@@ -30,7 +30,7 @@ const LOGIN = "policy kubernetes-auth --config=login.yaml --service-account=watc
 /** test/cli/init has what it writes. */
 const INIT = "init --out=empty";
 const STALE = "run stale-backup cluster=prod destination=nightly";
-const isJson = ({ out }: Told): boolean => {
+const isJson = ({ out }: CommandResult): boolean => {
   try {
     return typeof JSON.parse(out) === "object";
   } catch {
@@ -247,7 +247,11 @@ const cases: Readonly<Record<string, Case>> = {
   ...Object.fromEntries(
     ["reject gate6", "skip manual1", "mark-done R1", "abort manual2", "break-lock prod"].map((line) => [
       `${line.split(" ")[0]} --reason`,
-      { without: line, with: `${line} --reason=why`, shows: ({ err }: Told) => !err.includes("required option") },
+      {
+        without: line,
+        with: `${line} --reason=why`,
+        shows: ({ err }: CommandResult) => !err.includes("required option"),
+      },
     ]),
   ),
   "hand-over --to": { with: "hand-over manual3 --to=nobody-here", shows: /nobody-here/u },
@@ -408,7 +412,7 @@ const cases: Readonly<Record<string, Case>> = {
 };
 
 /** How options may be written: what comes out of the line, and its exit code. */
-const forms: readonly (readonly [string, string, RegExp | ((told: Told) => boolean)])[] = [
+const forms: readonly (readonly [string, string, RegExp | ((captured: CommandResult) => boolean)])[] = [
   ["the option of a command that its parent has too", "run export --json kept", isJson],
   ["the same before the subcommand", "run --json export kept", isJson],
   ["two that contradict each other", "run export kept --json --format=markdown", /--json and --format markdown/u],
@@ -442,7 +446,7 @@ const record = (id: string, day: string, request: object, auth: object) =>
 
 let slack: Awaited<ReturnType<typeof startSlackFiles>>;
 let files: ClusterFiles;
-let told: ReadonlyMap<string, Told>;
+let captured: ReadonlyMap<string, CommandResult>;
 let options: readonly string[];
 
 beforeAll(async () => {
@@ -520,7 +524,7 @@ beforeAll(async () => {
     env: { PATH: process.env["PATH"], HOME: directory, ...TOKENS },
   });
   const answer = JSON.parse(await readFile(join(directory, "told.json"), "utf8"));
-  told = new Map([...lines.keys()].map((line, index) => [line, answer.told[index]]));
+  captured = new Map([...lines.keys()].map((line, index) => [line, answer.told[index]]));
   ({ options } = answer);
 }, 300_000);
 
@@ -529,10 +533,10 @@ afterAll(async () => {
   await files[Symbol.asyncDispose]();
 });
 
-const toldBy = (line: string): Told => told.get(line) ?? { code: -2, out: "", err: "", page: "" };
-/** Shows what the line told when it is not as it should be. */
+const resultOf = (line: string): CommandResult => captured.get(line) ?? { code: -2, out: "", err: "", page: "" };
+/** Shows the command's output if it is not as expected. */
 function expectShown(line: string, shows: Case["shows"], wanted: boolean): void {
-  const seen = toldBy(line);
+  const seen = resultOf(line);
   const shown = typeof shows === "function" ? shows(seen) : shows.test(seen.out + seen.err);
   expect({ line, ...seen, shown }).toEqual({ line, ...seen, shown: wanted });
 }
@@ -558,6 +562,6 @@ describe("the options of the program", () => {
 
   it("say that a line is wrong with code 2, and nothing on the standard output", () => {
     for (const line of ["runs --limitt 3", "statsu", "reject gate6"])
-      expect(toldBy(line)).toMatchObject({ code: 2, out: "" });
+      expect(resultOf(line)).toMatchObject({ code: 2, out: "" });
   });
 });

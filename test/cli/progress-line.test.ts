@@ -5,7 +5,7 @@ import { captureIo } from "./captured-io.ts";
 
 const MIB = 1024 * 1024;
 
-/** Moves 1 MiB at each of these times, and gives what the terminal was told. */
+/** Moves 1 MiB at each of these times, and returns what was written to the terminal. */
 function drawn(times: readonly number[], totalBytes?: number): readonly string[] {
   const lines: string[] = [];
   let now = 0;

@@ -139,7 +139,7 @@ describe("a file with one cluster", () => {
     });
   });
 
-  it("never gets the token of another server, and is told so", async () => {
+  it("never gets the token of another server, and that is reported", async () => {
     expect(texts(await load({ VAULT_ADDR: ADDRESS, VAULT_TOKEN: "t" }, ONE))).toEqual([
       "sealwatch.yaml:1:1: VAULT_TOKEN is not used: cluster prod lists no node at VAULT_ADDR " +
         "(https://vault.example:8200); if it is the same cluster, set token in the configuration (environment)",
@@ -179,7 +179,7 @@ describe("a file with one cluster", () => {
     ]);
   });
 
-  it("tells the variables of a Vault from those of an OpenBao in the same shell", async () => {
+  it("distinguishes the variables of a Vault from those of an OpenBao in the same shell", async () => {
     const env = { BAO_ADDR: ADDRESS, BAO_TOKEN: "b", VAULT_ADDR: "https://vault-0.example:8200", VAULT_TOKEN: "v" };
     expect((await cluster(env, ONE))?.token).toEqual({ env: "VAULT_TOKEN" });
     expect((await cluster({ ...env, BAO_TOKEN: "" }))?.token).toBeUndefined();

@@ -34,8 +34,8 @@ async function machine(files: Readonly<Record<string, string>>) {
       readers: { ...diskReaders, isWritable },
     });
     const config = loading.ok ? loading.config : loading.rest?.config;
-    const told = { config, said: allFindings(loading).map(({ message }) => message) };
-    return JSON.parse(JSON.stringify(told).replaceAll(root, "~")) as typeof told;
+    const result = { config, said: allFindings(loading).map(({ message }) => message) };
+    return JSON.parse(JSON.stringify(result).replaceAll(root, "~")) as typeof result;
   };
   return {
     write,
@@ -171,7 +171,7 @@ describe("without store.path the store", () => {
     expect(await world.store({ env: { HOME: "~/home", STATE_DIRECTORY: "~/service" } })).toBe(made);
   });
 
-  it("is the sealwatch.db of the current folder when there is one, and people are told", async () => {
+  it("is the sealwatch.db of the current folder when there is one, with a warning", async () => {
     await using world = await machine({ "~/etc/c.yaml": PLAIN });
     await world.write(await world.store());
     await world.write("~/here/sealwatch.db");

@@ -139,7 +139,7 @@ function names(open: (suffix: string) => Promise<Place>): void {
     expect(await place.destination.list(never)).toMatchObject({ objects: 2, newest: { name: "b.Snap" } });
   });
 
-  it("goes by another suffix when told to", async () => {
+  it("uses another suffix if one is configured", async () => {
     await using place = await open(".snap.gz");
     await place.put("bao_2026-11-22-0300.snap.gz");
     await place.put("bao_2026-11-22-0400.snap");

@@ -19,11 +19,11 @@ export function clientsContract(nodes: () => { readonly printed: VaultNode; read
     return { dates, gap };
   };
 
-  it("tells the dates of issuer, role and CRL", async () => {
+  it("reports the dates of issuer, role and CRL", async () => {
     expect(await read(nodes().printed)).toEqual({ dates: ["issuer root 23h", "role web past", "crl root 72h"] });
   });
 
-  it("tells those of issuer and CRL to a token without any right", async () => {
+  it("reports those of issuer and CRL to a token without any right", async () => {
     expect(await read(nodes().bare)).toEqual({ dates: ["issuer root 23h", "crl root 72h unwatched"], gap: "denied" });
   });
 

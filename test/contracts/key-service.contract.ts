@@ -39,7 +39,7 @@ type Provider = {
   readonly secrets?: () => readonly string[];
 };
 
-/** What every provider of keys must tell apart, in the check, the log, `doctor` and the metrics. */
+/** The faults that every KMS provider must distinguish, in the check, the log, `doctor` and the metrics. */
 export function keyServiceContract({ keyThatIs, never = [], hasRoundTrip = true, secrets = () => [] }: Provider): void {
   const see = async (situation: Situation) => {
     const seen = await watchOnce(await keyThatIs(situation));
@@ -59,7 +59,7 @@ export function keyServiceContract({ keyThatIs, never = [], hasRoundTrip = true,
   });
 
   const troubles = (Object.keys(TROUBLES) as Trouble[]).filter((trouble) => !never.includes(trouble));
-  it.each(troubles)("tells %s from every other trouble, in every place", async (trouble) => {
+  it.each(troubles)("distinguishes %s from every other fault, in every output", async (trouble) => {
     const { report, log, verdict, metrics } = await see(trouble);
 
     const { label, value, level } = TROUBLES[trouble];

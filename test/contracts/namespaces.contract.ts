@@ -66,7 +66,7 @@ export function namespacesContract(start: () => Promise<Server>): void {
     expect(await listNamespaces(node, "team/sub/", {})).toEqual([]);
   });
 
-  it("tells a sealed namespace even to a token without rights there", async () => {
+  it("reports a sealed namespace even to a token without rights there", async () => {
     const { node } = await open([{ path: "sys/mounts", capabilities: ["read"] }]);
     await expect(listNamespaces(node, "shut/", {})).rejects.toMatchObject({ namespace: "sealed" });
     await expect(listNamespaces(node, "team/", {})).rejects.toMatchObject({ reason: "denied" });

@@ -61,7 +61,7 @@ export type ProductFacts = {
   readonly newShares: Endpoint<CeremonyStatus>;
   /** Those of the ceremonies that take a token. */
   readonly guardedCeremonies: readonly Guarded[];
-  /** Whether a standby tells of new key shares that are being made on the active node. */
+  /** Whether a standby reports new key shares that are being made on the active node. */
   readonly newSharesOnStandby: boolean;
   /** Of reading `sys/host-info` on a standby. */
   readonly hostInfoOnStandby: Outcome;

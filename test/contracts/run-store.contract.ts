@@ -61,7 +61,7 @@ function appendContract(store: () => RunStore): void {
     { name: "too few events", expected: 1 },
     { name: "too many events", expected: 3 },
     { name: "a run that was not there", expected: 0 },
-  ])("refuses a writer who expected $name, and tells how many there are", async ({ expected }) => {
+  ])("refuses a writer who expected $name, and reports how many there are", async ({ expected }) => {
     await store().append("R1", 0, [said("one"), said("two")], summary());
     const late = store().append("R1", expected, [said("late")], summary());
     await expect(late).rejects.toBeInstanceOf(ConcurrencyError);
@@ -128,7 +128,7 @@ function listContract(store: () => RunStore): void {
     expect(await ids({ limit: 2 })).toEqual(["R3", "R2"]);
   });
 
-  it("tells open runs from finished ones, also when one is written to after its end", async () => {
+  it("distinguishes open runs from finished ones, also when one is written to after its end", async () => {
     await store().append("R1", 0, [said("open")], summary());
     await store().append("R2", 0, [said("will end")], summary());
     await store().append("R2", 1, [said("last words"), finished()], ended());

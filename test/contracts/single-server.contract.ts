@@ -56,7 +56,7 @@ export function singleServerContract(start: () => Promise<SingleServer>): void {
     expect((await cluster.activeNode()).name).toBe("alone");
   });
 
-  it("goes on leading when it is told to step down", async () => {
+  it("stays active after a step-down request", async () => {
     expect(await call("PUT", "sys/step-down")).toMatchObject({ code: 204 });
     expect(await node.leader()).toMatchObject({ isSelf: true });
   });

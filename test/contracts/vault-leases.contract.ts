@@ -62,7 +62,7 @@ export function leasesContract({ server, open }: SystemContractOptions): void {
       });
     });
 
-    it("tell of a token by its accessor what it may do and until when", async () => {
+    it("report a token's policies and expiry by its accessor", async () => {
       const own = await holding([{ path: "auth/token/lookup-self", capabilities: ["read"] }]);
       const accessor = await own.read(OWN_ACCESSOR);
       const node = await active(open());
@@ -75,7 +75,7 @@ export function leasesContract({ server, open }: SystemContractOptions): void {
       expect(Math.abs(Date.parse(found.expires) - Date.now() - 86_400_000)).toBeLessThan(60_000);
     });
 
-    it("tell of the root token that it never expires", async () => {
+    it("report that the root token never expires", async () => {
       const node = await active(open());
 
       const found = await node.read(tokenByAccessor(await node.read(OWN_ACCESSOR)));

@@ -51,20 +51,20 @@ export function systemContract({ product, server, open }: SystemContractOptions)
       ]);
     });
 
-    it("tell where the nodes want to be reached by the others, which is where raft has them", async () => {
+    it("report the nodes' cluster addresses, which match raft's", async () => {
       const active = await open().activeNode();
       const { servers } = await active.raftConfiguration();
 
       // A standby is listed with its first heartbeat.
-      const told = await read(sysHaStatus);
+      const reported = await read(sysHaStatus);
 
-      expect(told.map(({ apiAddress }) => apiAddress)).toContain(active.address);
+      expect(reported.map(({ apiAddress }) => apiAddress)).toContain(active.address);
       expect(servers.map(({ address }) => `https://${address}`)).toEqual(
-        expect.arrayContaining(told.map(({ clusterAddress }) => clusterAddress)),
+        expect.arrayContaining(reported.map(({ clusterAddress }) => clusterAddress)),
       );
     });
 
-    it("tell how the active node's machine is, and a standby's where it tells", async () => {
+    it("report the active node's host, and a standby's where it is available", async () => {
       const cluster = open();
       const active = await cluster.activeNode();
 
@@ -91,7 +91,7 @@ export function systemContract({ product, server, open }: SystemContractOptions)
       expect(after.encryptions).toBeGreaterThanOrEqual(0);
     });
 
-    it("tell of a root token that is being generated, and not of its secrets", async () => {
+    it("report a root token generation in progress, but not its secrets", async () => {
       expect(await read(facts.rootToken)).toEqual(IDLE);
 
       await change("PUT", facts.rootToken.path);
@@ -101,7 +101,7 @@ export function systemContract({ product, server, open }: SystemContractOptions)
       expect(await read(facts.rootToken)).toEqual(IDLE);
     });
 
-    it("tell of new key shares that are being made", async () => {
+    it("report a rekey in progress", async () => {
       expect(await read(facts.newShares)).toEqual(IDLE);
 
       const begun = await change("PUT", facts.newShares.path, { secret_shares: 5, secret_threshold: 3 });
@@ -138,7 +138,7 @@ export function systemContract({ product, server, open }: SystemContractOptions)
       expect(await read(exemptPaths)).toContain("sys/health");
     });
 
-    it("tell what a node is working on: the question itself, and nobody's address", async () => {
+    it("report a node's requests in flight: this request itself, and no client address", async () => {
       const requests = await read(sysInFlightReq);
 
       const own = requests.find(({ path }) => path === "sys/in-flight-req");

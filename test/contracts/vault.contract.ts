@@ -115,7 +115,7 @@ export function vaultContract(product: ServerLine, start: () => Promise<Contract
       });
     });
 
-    it("names the product without being told", async () => {
+    it("detects the product", async () => {
       expect(await open().product()).toBe(product === "vault-2" ? "vault" : product);
     });
   });

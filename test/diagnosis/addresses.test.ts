@@ -36,8 +36,8 @@ describe("the nodes' own cluster addresses", () => {
   });
 
   it("are found by the nodes' hosts where each names its API by the address of its pod", () => {
-    const told = [{ apiAddress: "https://10.0.0.7:8200", clusterAddress: "https://vault-1.vault-internal:8201" }];
+    const reported = [{ apiAddress: "https://10.0.0.7:8200", clusterAddress: "https://vault-1.vault-internal:8201" }];
 
-    expect(nameAddresses(seen().nodes, told)).toEqual({ "vault-1": "vault-1.vault-internal:8201" });
+    expect(nameAddresses(seen().nodes, reported)).toEqual({ "vault-1": "vault-1.vault-internal:8201" });
   });
 });

@@ -1,7 +1,7 @@
 import { expect, it } from "@jest/globals";
 import { conditionOf } from "../../src/diagnosis/condition.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
-import { tellCluster } from "../../src/diagnosis/told-cluster.ts";
+import { buildStatusView } from "../../src/diagnosis/status-view.ts";
 import { judged, newProblem } from "./seen.ts";
 
 const sealed = { state: "sealed" } as const;
@@ -11,7 +11,7 @@ it.each([
   ["Down", { "vault-0": sealed, "vault-1": sealed, "vault-2": sealed }],
   ["Unknown", { "vault-0": "unreached", "vault-1": "unreached", "vault-2": "unreached" }],
 ] as const)("is %s with the nodes %j", (condition, nodes) => {
-  expect(tellCluster(judged({ nodes })).condition).toBe(condition);
+  expect(buildStatusView(judged({ nodes })).condition).toBe(condition);
 });
 
 const present = PROBLEMS.map((problem) => ({ ...problem, needs: [], find: () => [{ node: "vault-1" }] }));
@@ -25,7 +25,7 @@ it.each([
   ["Healthy, 1 warning", "unfixed-version"],
 ])("is %s with an active node and %s", (state, name) => {
   const judgement = judgements.get(name);
-  expect(judgement && tellCluster(judgement).state).toContain(state);
+  expect(judgement && buildStatusView(judgement).state).toContain(state);
 });
 
 it.each([
@@ -34,7 +34,7 @@ it.each([
   ["Degraded", { impact: "maintenance" }],
   ["Healthy", { impact: "advisory" }],
 ] as const)("is %s with a new problem that declares %j", (condition, traits) => {
-  expect(tellCluster(judged({}, { problem: newProblem(traits) })).condition).toBe(condition);
+  expect(buildStatusView(judged({}, { problem: newProblem(traits) })).condition).toBe(condition);
 });
 
 it("is never Healthy while a check is missing", () => {
@@ -49,7 +49,7 @@ it("takes only critical problems for outages, and only warnings for advisories",
 });
 
 it("says where a remedy is forbidden, and each reason once", () => {
-  const lines = [...judgements.values()].flatMap((each) => tellCluster(each).doNot);
+  const lines = [...judgements.values()].flatMap((each) => buildStatusView(each).doNot);
   expect(lines).toContainEqual(expect.stringMatching(/^Do not restart another node: /u));
   expect(lines).toContainEqual(expect.stringMatching(/^Do not restart any node: /u));
   expect(lines).toContainEqual(expect.stringMatching(/^Do not remove vault-1 from raft or use `peers.json`: /u));

@@ -47,7 +47,7 @@ describe("one look", () => {
     { name: "a write ended just now", underWay: 3, endedJustNow: true, isKnown: true },
     { name: "no request is under way", underWay: 0, endedJustNow: false, isKnown: true },
     { name: "requests are under way, and none was seen to end", underWay: 3, endedJustNow: false, isKnown: false },
-  ])("tells whether writes end when $name: $isKnown", async ({ isKnown, ...signs }) => {
+  ])("knows whether writes finish when $name: $isKnown", async ({ isKnown, ...signs }) => {
     const look = createLook();
     const { problems, unknown } = await look(metricsOf(5, signs));
     expect({ problems, unknown }).toMatchObject({

@@ -12,9 +12,9 @@ const noLeader = await findActiveNode("prod", [], {}).then(toFailure, toFailure)
 const oneAddress = toFailure(outOfReach("vault-0", "sys/metrics"));
 
 /** One of the two problems needs the members, and the other is in doubt without them. */
-function withoutMembers(untold: Failure): Judgement {
+function withoutMembers(unknown: Failure): Judgement {
   const base = seen();
-  const facts = { ...base.facts, members: { untold } };
+  const facts = { ...base.facts, members: { unknown } };
   return judge([nonMember, { ...voteWithoutNode, needs: ["members"] }], { ...base, facts }, undefined).judgement;
 }
 

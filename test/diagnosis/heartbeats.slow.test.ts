@@ -1,7 +1,7 @@
 import { expect, it } from "@jest/globals";
 import { createLookAtCluster } from "../../src/app/diagnose.ts";
 import { createDiagnosis } from "../../src/diagnosis/diagnosis.ts";
-import { tellCluster } from "../../src/diagnosis/told-cluster.ts";
+import { buildStatusView } from "../../src/diagnosis/status-view.ts";
 import { createVaultCluster } from "../../src/vault/create-cluster.ts";
 import { openBaoForTest } from "../support/openbao.ts";
 import { describeWith } from "../support/real.ts";
@@ -22,7 +22,7 @@ describeWith(["vault", "openssl"], "a real HashiCorp Vault", () => {
     const judgement = await look(cluster, { signal: AbortSignal.timeout(30_000) });
     await cluster.close();
 
-    expect(tellCluster(judgement).condition).toBe("Down");
+    expect(buildStatusView(judgement).condition).toBe("Down");
     expect(judgement.problems[0].name).toBe("majority-lost");
   });
 });

@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { createDiagnosis } from "../../src/diagnosis/diagnosis.ts";
-import { tellCluster } from "../../src/diagnosis/told-cluster.ts";
+import { buildStatusView } from "../../src/diagnosis/status-view.ts";
 import { createReads } from "../../src/exporter/cluster-reads.ts";
 import { startSimulatedCluster } from "../../src/sandbox/vault/simulated-cluster.ts";
 import { createVaultCluster } from "../../src/vault/create-cluster.ts";
@@ -15,7 +15,11 @@ async function lookAt(nodes) {
     createReads(cluster, { clock, signal, timeoutMs: 30_000, native: [] }),
   );
   await cluster.close();
-  return { condition: tellCluster(judgement).condition, first: judgement.problems[0].name, lead: judgement.lead.by };
+  return {
+    condition: buildStatusView(judgement).condition,
+    first: judgement.problems[0].name,
+    lead: judgement.lead.by,
+  };
 }
 
 it("a cluster is Down as soon as its leader and a standby are dead, although the survivor reports a heartbeat", async () => {

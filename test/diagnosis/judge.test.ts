@@ -52,7 +52,7 @@ describe("judging a look", () => {
     expect(problems[0]?.forbids).toEqual([{ remedy: "restart", why: "vault-2 would not get up" }]);
   });
 
-  it("calls unknown what needs a fact that was not told, and keeps since when it was there", () => {
+  it("reports a problem as unknown if a fact is missing, and keeps its start time", () => {
     const writes = { leader: "vault-0", begun: 1, ended: 1, begunAtLastEnd: 1, waitingSince: undefined };
     const first = judge([counts], seen({ facts: { writes } }), undefined);
     const second = judge([counts], seen({ at: NOW + 5000 }), first.memory);

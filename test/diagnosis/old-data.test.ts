@@ -4,7 +4,7 @@ import { judge } from "../../src/diagnosis/judge.ts";
 import { fill } from "../../src/diagnosis/problem.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
 import { createStoredMemory, readMemory, writeMemory } from "../../src/diagnosis/stored-memory.ts";
-import { tellCluster } from "../../src/diagnosis/told-cluster.ts";
+import { buildStatusView } from "../../src/diagnosis/status-view.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
 import { member, NOW, seen } from "./seen.ts";
 
@@ -80,7 +80,7 @@ describe("a node that a recovery left out", () => {
     expect(nodesWith("non-member", judgement)).toEqual(OLD);
     expect(bringingBack("vault-1", judgement)).toEqual([]);
     expect(judgement.problems.flatMap(({ exempt = [] }) => exempt)).toEqual([]);
-    expect(tellCluster(judgement).hasOldData).toBe(true);
+    expect(buildStatusView(judgement).hasOldData).toBe(true);
     expect(["wipe", "unseal", "restart"].filter((kind) => allows(judgement, kind, ["vault-1"]))).toEqual(["wipe"]);
   });
 
@@ -155,7 +155,7 @@ describe("a takeover by nodes with old data", () => {
     const judgement = after(...states);
 
     expect(nodesWith("data-rolled-back", judgement)).toEqual(["vault-0"]);
-    expect(tellCluster(judgement).serves).toBe(false);
+    expect(buildStatusView(judgement).serves).toBe(false);
     expect(["wipe", "unseal"].filter((kind) => allows(judgement, kind, ["vault-0"]))).toEqual([]);
     expect(bringingBack("vault-0", judgement)).toEqual([]);
   });

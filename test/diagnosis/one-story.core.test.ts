@@ -29,12 +29,12 @@ const TROUBLES: readonly { readonly name: string; readonly make: (cluster: Simul
 ];
 
 describe("one trouble has one story", () => {
-  it.each(TROUBLES)("about $name, wherever it is told", async ({ make }) => {
+  it.each(TROUBLES)("about $name, wherever it is reported", async ({ make }) => {
     await using files = await startClusterFiles({ listen: "127.0.0.1:0" });
     await make(files.cluster);
     const says = await saidByStatus(files.config);
     expect(says.length).toBeGreaterThan(0);
-    const told = {
+    const texts = {
       doctor: await saidByDoctor(files.config),
       web: await saidByWeb(files.config),
       ...(await withCluster(files.config, async (cluster) => ({
@@ -42,7 +42,7 @@ describe("one trouble has one story", () => {
         check: await saidByCheck(cluster),
       }))),
     };
-    for (const [place, text] of Object.entries(told))
+    for (const [place, text] of Object.entries(texts))
       expect({ place, missing: says.filter((sentence) => !text.includes(sentence)) }).toEqual({ place, missing: [] });
   });
 });

@@ -93,20 +93,20 @@ describe("probeNodes", () => {
   it("leaves time for what comes after a frozen node, and to note what hangs then", async () => {
     let probed = Infinity;
     const given: number[] = [];
-    const told = (call: CallOptions | undefined): void => void given.push(call?.timeoutMs ?? Infinity);
+    const recordTimeout = (call: CallOptions | undefined): void => void given.push(call?.timeoutMs ?? Infinity);
     const cluster = fakeCluster({ nodes: [{ name: "vault-0", state: "active" }] });
     const [node] = cluster.nodes.map((each) => ({
       ...each,
       raftConfiguration: async (call?: CallOptions) => {
-        told(call);
+        recordTimeout(call);
         return await each.raftConfiguration(call);
       },
       stream: async (endpoint: StreamedEndpoint, call?: CallOptions) => {
-        told(call);
+        recordTimeout(call);
         return await each.stream(endpoint, call);
       },
       read: async <T>(endpoint: Endpoint<T>, call?: CallOptions) => {
-        told(call);
+        recordTimeout(call);
         return await each.read(endpoint, call);
       },
       health: async (call?: CallOptions) => {
@@ -159,18 +159,18 @@ describe("probeNodes", () => {
   });
 
   it("gives a listener no more time than the calls, and an end with the scrape", async () => {
-    const told: (CallOptions | undefined)[] = [];
+    const recordTimeout: (CallOptions | undefined)[] = [];
     const cluster = fakeCluster({ nodes: [{ name: "vault-0", state: "active" }] });
     const nodes = cluster.nodes.map((each) => ({
       ...each,
       probeListener: async (call?: CallOptions) => {
-        told.push(call);
+        recordTimeout.push(call);
         return await each.probeListener(call);
       },
     }));
 
     await probeNodes({ ...deadline, clock, cluster: { ...cluster, nodes } });
 
-    expect(told).toEqual([{ signal: deadline.signal, timeoutMs: 27 }]);
+    expect(recordTimeout).toEqual([{ signal: deadline.signal, timeoutMs: 27 }]);
   });
 });

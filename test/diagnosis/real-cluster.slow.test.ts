@@ -61,8 +61,8 @@ function troubles(product: ServerProduct): void {
   const untilWell = async (): Promise<void> => {
     await waitFor("no problem", async () => {
       const judgement = await look();
-      const isTold = judgement.unknown.every(({ name }) => name !== "quorum-at-risk");
-      return isTold && namesOf(judgement).length === 0 ? true : undefined;
+      const isEvaluated = judgement.unknown.every(({ name }) => name !== "quorum-at-risk");
+      return isEvaluated && namesOf(judgement).length === 0 ? true : undefined;
     });
   };
   const standbys = async (): Promise<readonly OpenBaoNode[]> => {

@@ -4,11 +4,11 @@ import { objectToInstruction } from "../../src/diagnosis/instructions.ts";
 import { judge } from "../../src/diagnosis/judge.ts";
 import { fill } from "../../src/diagnosis/problem.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
-import { tellCluster } from "../../src/diagnosis/told-cluster.ts";
+import { buildStatusView } from "../../src/diagnosis/status-view.ts";
 import { createProblemsCollector } from "../../src/exporter/collectors/problems.ts";
 import { certificate, judged, member, NOW, seen } from "./seen.ts";
 
-/** What a text orders, told from its words alone. The most dangerous first. */
+/** The remedies that a text advises, recognised by its wording alone. The most dangerous first. */
 const ORDERS = {
   wipe: /\b(?:wipe|empty (?:its|their|the)|data aside)\b/iu,
   restart: /(?:^|[.?:;,] |\b(?:then|and|or) )(?:restart|reboot)\b|\bfinish the upgrade/iu,
@@ -105,12 +105,12 @@ describe("advice that would do harm", () => {
   it("is the named exception to the ban that its own consequence sets", () => {
     const members = [member("vault-0"), ...NAMES.slice(1).map((name) => member(name, { healthy: false }))];
     const progress = { nodes: {} };
-    const told = tellCluster(
+    const view = buildStatusView(
       judged({ nodes: { "vault-1": lacksKey, "vault-2": lacksKey }, facts: { members, progress } }),
     );
 
-    expect(told.problems.map(({ helps }) => helps.slice(0, 15))).toEqual(["Restart vault-1", "Restart vault-2"]);
-    expect(told.doNot.join(" ")).toContain("Do not restart another node except vault-");
+    expect(view.problems.map(({ helps }) => helps.slice(0, 15))).toEqual(["Restart vault-1", "Restart vault-2"]);
+    expect(view.doNot.join(" ")).toContain("Do not restart another node except vault-");
   });
 });
 

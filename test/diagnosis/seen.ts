@@ -1,4 +1,4 @@
-import type { Dated, Told } from "../../src/diagnosis/fact.ts";
+import type { Dated, Reading } from "../../src/diagnosis/fact.ts";
 import { FACTS, type FactName, type Facts } from "../../src/diagnosis/facts/index.ts";
 import type { Member } from "../../src/diagnosis/facts/members.ts";
 import { followLeaderless, followProgress } from "../../src/diagnosis/facts/progress.ts";
@@ -18,7 +18,7 @@ export const NOW = Date.UTC(2026, 10, 22, 3, 2, 0);
 
 export const OUR_ID = "11111111-2222-3333-4444-555555555555";
 
-/** A node as a test tells it: why it is silent, or what it says other than a healthy node of its state. */
+/** A test's description of a node: why it does not respond, or how it differs from a healthy node in its state. */
 export type NodeSketch =
   | Silence
   | { readonly silence: Silence; readonly view: ViewSketch }
@@ -45,7 +45,7 @@ export type Sketch = {
   readonly nodes?: Readonly<Record<string, NodeSketch>>;
   readonly only?: readonly string[];
   readonly lead?: Lead;
-  /** Facts that the leader tells; the others are not told. What comes from the nodes' own words always is. */
+  /** Facts that the leader reports; the others are unknown. Those derived from the nodes' own status are always known. */
   readonly facts?: Partial<Facts>;
   /** What each fact was at an earlier look. */
   readonly last?: { readonly [F in FactName]?: Dated<Facts[F]> };
@@ -74,16 +74,16 @@ export function seen({ nodes = {}, only = ["vault-0", "vault-1", "vault-2"], ...
     shares: followShares(look, last.shares),
     ...facts,
   };
-  const told = Object.keys(FACTS).map((name): [string, Told<unknown>] => [
+  const readings = Object.keys(FACTS).map((name): [string, Reading<unknown>] => [
     name,
     name in known
       ? { value: known[name as FactName], at }
-      : { untold: { reason: "no-leader", retryable: true, message: `${name} was not told` } },
+      : { unknown: { reason: "no-leader", retryable: true, message: `${name} was not told` } },
   ]);
   const now = Object.entries(known).map(([name, value]) => [name, { value, at }] as const);
   return {
     ...look,
-    facts: Object.fromEntries(told) as Seen["facts"],
+    facts: Object.fromEntries(readings) as Seen["facts"],
     last: { ...last, ...Object.fromEntries(now) },
   };
 }

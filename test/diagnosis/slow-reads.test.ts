@@ -19,5 +19,5 @@ it("makes no look wait: it asks one thing at a time, and tells the looks after i
   expect(look()).toBeUndefined();
   asked[1]?.reject(new FailureError({ reason: "timeout", retryable: true, message: "cannot wait" }));
   await settled();
-  expect(look()).toMatchObject({ untold: { reason: "timeout" } });
+  expect(look()).toMatchObject({ unknown: { reason: "timeout" } });
 });

@@ -4,7 +4,7 @@ import { withLead } from "../../src/diagnosis/heartbeats.ts";
 import { judge, type Memory } from "../../src/diagnosis/judge.ts";
 import { findLead } from "../../src/diagnosis/lead.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
-import { tellCluster } from "../../src/diagnosis/told-cluster.ts";
+import { buildStatusView } from "../../src/diagnosis/status-view.ts";
 import { FailureError, type FailureReason } from "../../src/lib/failure.ts";
 import { judged, NOW, seen } from "./seen.ts";
 
@@ -43,7 +43,7 @@ describe.each([
   /** Looks every 10 s, first at a healthy cluster. */
   async function follow(answered: readonly string[], indexes: readonly number[], meanwhile = {}) {
     let before: Memory | undefined;
-    let told;
+    let reported;
     for (const [turn, raftCommittedIndex] of [100, ...indexes].entries()) {
       const standby = { health, leader: { raftCommittedIndex } };
       const nodes = { "vault-0": turn === 0 ? {} : "silent", "vault-1": standby, "vault-2": standby } as const;
@@ -52,15 +52,18 @@ describe.each([
       const leader = async () => ({ ...look.nodes[1].word.leader, ...meanwhile });
       const cluster = { node: (name: string) => ({ ...reads.cluster.node(name), leader }) };
       const { lead } = await withLead({ ...reads, cluster }, look);
-      ({ judgement: told, memory: before } = judge(PROBLEMS, seen({ ...sketch, lead }), before));
+      ({ judgement: reported, memory: before } = judge(PROBLEMS, seen({ ...sketch, lead }), before));
     }
-    return { names: told.problems.filter(hasAlert).map(({ name }) => name), condition: tellCluster(told).condition };
+    return {
+      names: reported.problems.filter(hasAlert).map(({ name }) => name),
+      condition: buildStatusView(reported).condition,
+    };
   }
 
   it("is not to be killed while it serves a read through a standby", async () => {
-    const told = await follow(["sys/step-down", "sys/ha-status"], [100, 100]);
+    const reported = await follow(["sys/step-down", "sys/ha-status"], [100, 100]);
 
-    expect(told).toEqual({ names: ["unreachable-leader"], condition: "Degraded" });
+    expect(reported).toEqual({ names: ["unreachable-leader"], condition: "Degraded" });
   });
 
   it("nor, without a token, while it answers through a standby and commits writes", async () => {
@@ -70,9 +73,9 @@ describe.each([
   it.each(["leaderAddress", "leaderClusterAddress"])(
     "does not serve if the standbys name another %s by then",
     async (field) => {
-      const told = await follow(["sys/step-down", "sys/ha-status"], [100], { [field]: "https://vault-1" });
+      const reported = await follow(["sys/step-down", "sys/ha-status"], [100], { [field]: "https://vault-1" });
 
-      expect(told.names).toEqual(["hanging-leader"]);
+      expect(reported.names).toEqual(["hanging-leader"]);
     },
   );
 

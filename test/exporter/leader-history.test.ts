@@ -58,10 +58,10 @@ describe("createLeaderHistory", () => {
   ])("counts $changes for $name", async ({ seen, changes }) => {
     const history = createLeaderHistory();
 
-    const told = [];
-    for (const nodes of seen) told.push(history("prod", await probesOf(nodes)).changes);
+    const reported = [];
+    for (const nodes of seen) reported.push(history("prod", await probesOf(nodes)).changes);
 
-    expect(told.at(-1)).toBe(changes);
+    expect(reported.at(-1)).toBe(changes);
   });
 
   it("takes of two that both say so the one that became active later: the other has not noticed yet", async () => {

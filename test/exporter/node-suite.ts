@@ -12,7 +12,7 @@ const collectors = [createNodeCollector(), createLeadershipCollector()];
 
 type Page = { readonly text: string; readonly get: (series: string) => number | undefined };
 
-/** What a real cluster of three tells without a token, whoever made its server. */
+/** What a real cluster of three reports without a token, whoever made its server. */
 export function nodeSuite(product: ServerProduct): void {
   let bao: OpenBaoCluster;
   let served: Served;
@@ -128,7 +128,7 @@ export function nodeSuite(product: ServerProduct): void {
     expect(page.get(of("cluster_leader_info", old))).toBeUndefined();
   });
 
-  it("tells a frozen leader from a sealed one, in time, and counts the leader after it once, even when it wakes", async () => {
+  it("distinguishes a frozen leader from a sealed one, in time, and counts the leader after it once, even when it wakes", async () => {
     const before = (await untilWell()).get(cluster("leader_changes_total")) ?? Number.NaN;
     const old = await bao.activeNode();
 

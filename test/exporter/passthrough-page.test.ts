@@ -36,7 +36,7 @@ const clusters = () => [
 ];
 
 describe("a page with Vault's own metrics", () => {
-  it("has them first, then ours, and tells how reading them went; collectors see them too", async () => {
+  it("has them first, then ours, and reports how reading them went; collectors see them too", async () => {
     await using served = await serve({ clusters: clusters(), collectors, passthrough: all });
 
     const page = await (await fetch(`${served.url}/metrics`)).text();

@@ -122,10 +122,10 @@ describe("GET /probe", () => {
     ]);
   });
 
-  it("has the module's own deadline when Prometheus does not tell one", async () => {
-    const told: number[] = [];
+  it("has the module's own deadline when Prometheus does not send one", async () => {
+    const timeouts: number[] = [];
     const deadline = (milliseconds: number): AbortSignal => {
-      told.push(milliseconds);
+      timeouts.push(milliseconds);
       return new AbortController().signal;
     };
     const modules = { slow: { collectors: [something], timeoutMs: 60_000 } };
@@ -136,7 +136,7 @@ describe("GET /probe", () => {
       headers: { "X-Prometheus-Scrape-Timeout-Seconds": "5" },
     });
 
-    expect(told).toEqual([60_000, 4500]);
+    expect(timeouts).toEqual([60_000, 4500]);
   });
 
   it.each([

@@ -72,18 +72,18 @@ sealwatch_something{vault_cluster="stage"} 7
   });
 
   it("answers by the deadline that Prometheus told, with the expected nodes, though everything hangs", async () => {
-    const told: number[] = [];
+    const timeouts: number[] = [];
     const clusters = [fakeCluster({ nodes: [{ name: "vault-0", state: "frozen" }] })];
     const collectors = [collector(() => new Promise(() => {}))];
     const deadline = (milliseconds: number): AbortSignal => {
-      told.push(milliseconds);
+      timeouts.push(milliseconds);
       return AbortSignal.abort();
     };
     await using served = await serve({ clusters, collectors, deadline });
 
     const response = await fetch(`${served.url}/metrics`, { headers: { "X-Prometheus-Scrape-Timeout-Seconds": "3" } });
 
-    expect(told).toEqual([2500]);
+    expect(timeouts).toEqual([2500]);
     expect(response.status).toBe(200);
     expect(ours(await response.text())).toEqual([
       `sealwatch_cluster_expected_nodes{vault_cluster="prod"} 1`,

@@ -100,7 +100,7 @@ describe("a scrape with passthrough", () => {
     expect(outcomes[0]?.families[0]?.samples).toEqual([{ value: 42 }]);
   });
 
-  it("tells what came of each node: a standby of Vault has no metrics of its own, and that is no failure", async () => {
+  it("reports what came of each node: a standby of Vault has no metrics of its own, and that is no failure", async () => {
     await using nodes = await nativeCluster([
       active,
       vaultStandby,

@@ -7,7 +7,7 @@ async function pageOf(self: Self | undefined): Promise<string> {
 }
 
 describe("createSelf", () => {
-  it("tells the versions and measures its own process", async () => {
+  it("reports the versions and measures its own process", async () => {
     const page = await pageOf(createSelf({ version: "0.1.0", nodeVersion: "v24.0.0", revision: "c0ffee" }));
 
     expect(page).toContain(`sealwatch_build_info{version="0.1.0",node_version="v24.0.0",revision="c0ffee"} 1\n`);

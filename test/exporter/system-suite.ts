@@ -73,7 +73,7 @@ async function watch(options: TestClusterOptions): Promise<Watched> {
 const succeeded = (page: Page): readonly string[] =>
   NAMES.filter((name) => page.get(`collector_success{collector="${name}"}`) === 1);
 
-/** What a real cluster of three tells of its audit, its keys and its limits. */
+/** What a real cluster of three reports about its audit, its keys and its limits. */
 export function systemSuite(product: ServerProduct): void {
   const { rootToken, newShares } = PRODUCTS[product];
   const { failingDevice } = DIFFERENCES[product];
@@ -236,7 +236,7 @@ export function systemSuite(product: ServerProduct): void {
   });
 }
 
-/** What a real server tells of its recovery keys and of the key service that unseals it. */
+/** What a real server reports about its recovery keys and the KMS that unseals it. */
 export function autoUnsealSuite(product: ServerProduct): void {
   it("are all read with no more than the declared policy, recovery keys included", async () => {
     await using kms = await openBaoForTest({ product, nodes: 1, clusterName: "kms" });

@@ -36,7 +36,7 @@ const SOURCES: Readonly<Record<string, readonly [path: string, field: string]>> 
   quota_rate_limit_requests: ["sys/quotas/rate-limit/all", "data.rate"],
 };
 
-const tell = (line: string): void => void process.stdout.write(`${new Date().toISOString()} ${line}\n`);
+const print = (line: string): void => void process.stdout.write(`${new Date().toISOString()} ${line}\n`);
 
 async function watch(server: (typeof SERVERS)[number], scrapes: number): Promise<number> {
   const port = 32_000 + 200 * SERVERS.indexOf(server);
@@ -57,11 +57,11 @@ async function watch(server: (typeof SERVERS)[number], scrapes: number): Promise
     if (turn % 40 === 0) await write(cluster, "sys/rotate");
     await pause(SCRAPE_MS);
     const found = await compare(cluster, await (await fetch(`http://127.0.0.1:${port}/metrics`)).text());
-    found.forEach(tell);
+    found.forEach(print);
     faults += found.length;
   }
   const denied = await countDenied(cluster);
-  tell(`${scrapes} scrapes, ${Object.keys(SOURCES).length} numbers each: ${faults} faults, ${denied} denied requests`);
+  print(`${scrapes} scrapes, ${Object.keys(SOURCES).length} numbers each: ${faults} faults, ${denied} denied requests`);
   return faults + denied;
 }
 

@@ -156,7 +156,7 @@ describeWith(["helm"], "what the chart adds on request", () => {
       expect(route.rules[0].matches.map(({ path }) => `${path.type.replace("Path", "")} ${path.value}`)).toEqual(paths);
     });
 
-    it("leads to the rest when it is told to, but never to /-/reload", () => {
+    it("routes to the rest when configured, but never to /-/reload", () => {
       expect(specOf(full, "HTTPRoute").rules[0].matches.map(({ path }) => path.value)).toEqual([
         "/",
         "/runs",
@@ -169,7 +169,7 @@ describeWith(["helm"], "what the chart adds on request", () => {
       ]);
     });
 
-    it("leads to the sign-in if there is one, and to the API when it is told to", async () => {
+    it("routes to the sign-in if there is one, and to the API when configured", async () => {
       const signIn = { sessionKey: { env: "KEY" }, proxy: { userHeader: "X-Person", addresses: ["10.0.0.7"] } };
       const release = await render({
         config: { externalUrl: "https://watch.example.org", clusters: [cluster()], signIn },

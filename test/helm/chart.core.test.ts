@@ -542,7 +542,7 @@ describeWith(["helm"], "the chart under the real helm", () => {
       expect(text).toContain("cannot be opened from terminals in the pod");
     });
 
-    it("warn when the ServiceMonitor was told nothing of a web configuration", async () => {
+    it("warn when the ServiceMonitor is not set up for a web configuration", async () => {
       const guarded = ["--set", "config.exporter.webConfigFile=/web.yaml,serviceMonitor.enabled=true"];
 
       expect(await notes(...guarded)).toContain("WARNING: config.exporter.webConfigFile is set");

@@ -86,7 +86,7 @@ describeWith(["helm"], "the chart, when nodes are looked for among pods", () => 
     expect(pod).toMatchObject({ automountServiceAccountToken: false });
   });
 
-  it("leaves the role to others when it is told to", async () => {
+  it("leaves the role to others when configured", async () => {
     const { of, pod } = await render([POD_DISCOVERY], { rbac: { create: false } });
 
     expect([...of("Role"), ...of("RoleBinding")]).toEqual([]);

@@ -65,7 +65,7 @@ describeWith(["softhsm", "pkcs11-tool"], "a key in SoftHSM", () => {
     expect((await readOnce(open({ keyLabel: "secret" }))).says).toContain("leave pkcs11.keyLabel out");
   });
 
-  it("tells of another program's wrong PIN at every look, because it never logs in itself", async () => {
+  it("reports another program's wrong PIN at every read, because it never logs in itself", async () => {
     await expect(asOwner("wrong-pin", "--list-objects")).rejects.toThrow("CKR_PIN_INCORRECT");
     const key = open({ keyLabel: "pair" });
 

@@ -78,7 +78,7 @@ describeOnBoth(["openbao", "vault"], "a transit key", (product) => {
   };
   keyServiceContract({ keyThatIs, never: ["pending-deletion"], secrets: () => Object.values(env) });
 
-  it("tells of its rotation, of versions that no longer decrypt, and that it may be deleted", async () => {
+  it("reports its rotation, versions that no longer decrypt, and that it may be deleted", async () => {
     const keyName = await createKey({ auto_rotate_period: "24h" });
     await retireFirstVersion(keyName);
     await call("POST", `transit/keys/${keyName}/config`, { deletion_allowed: true });

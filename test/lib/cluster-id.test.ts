@@ -41,13 +41,13 @@ describe("which cluster is ours", () => {
     expect(ourClusterId(known, claims)).toBe(ours);
   });
 
-  it("tells the former id only when the cluster has another one now", () => {
+  it("reports the former id only when the cluster has another one now", () => {
     expect(formerClusterId(remembered, ["new", "new", undefined])).toBe("old");
     expect(formerClusterId(remembered, ["new", "old", undefined])).toBeUndefined();
     expect(formerClusterId(pinned, ["new", "new", "new"])).toBeUndefined();
   });
 
-  it("is disputed when nodes name several and nothing tells which is ours", () => {
+  it("is disputed when nodes name several and nothing shows which is ours", () => {
     expect(isDisputed(["a", "b", undefined], undefined)).toBe(true);
     expect(isDisputed(["a", "b"], "a")).toBe(false);
     expect(isDisputed(["a", "a", ""], undefined)).toBe(false);

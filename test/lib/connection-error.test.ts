@@ -28,7 +28,7 @@ describe.each(CLIENTS)("the client of $client", ({ tell }) => {
     { code: "EAI_AGAIN", says: /name does not resolve/u },
     { code: "EHOSTUNREACH", says: /there is no route/u },
     { code: "CERT_REVOKED", says: /certificate is not accepted/u },
-  ])("tells $code as what it is", ({ code, says }) => {
+  ])("explains $code correctly", ({ code, says }) => {
     expect(tell(thrown(code))).toMatch(says);
   });
 });

@@ -26,7 +26,7 @@ describe("withDeadline", () => {
     expect([timers.set.size, getEventListeners(signal, "abort").length]).toEqual([0, 0]);
   });
 
-  it("tells whether the time or the signal came first", async () => {
+  it("reports whether the time or the signal came first", async () => {
     const [timers, stop] = [manualTimers(), new AbortController()];
     const deadline = { timers, timeoutMs: 5, signal: stop.signal };
 

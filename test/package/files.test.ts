@@ -11,7 +11,7 @@ const sources = await Promise.all(
 );
 
 describe("where the program's own files lie", () => {
-  it("is told by src/lib/package alone: a path from one source file to another is wrong once it is built", () => {
+  it("is resolved by src/lib/package alone: a path from one source file to another is wrong once it is built", () => {
     const guesses = sources.filter(({ text }) => /import[.]meta|__dirname|\brequire\((?!"node:)/u.test(text));
     expect(guesses.map(({ path }) => path)).toEqual(["src/lib/package/files.ts"]);
   });

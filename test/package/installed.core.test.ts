@@ -182,10 +182,10 @@ describe("the package:", () => {
     await assert.rejects(sealwatch({ folder, node: process.execPath }, "docs", "--check"), refused);
   });
 
-  it("an older Node is told what is needed, in one line", async () => {
+  it("an older Node gets a one-line error that says what is needed", async () => {
     const installed = { folder, node: await nodeOf("20") };
-    const told = await sealwatch(installed, "--version").catch((error: { stderr: string }) => error.stderr);
-    assert.ok(/^sealwatch: this is Node 20[.]\S+, and sealwatch needs 22[.]19 .*\n$/u.test(told), told);
+    const output = await sealwatch(installed, "--version").catch((error: { stderr: string }) => error.stderr);
+    assert.ok(/^sealwatch: this is Node 20[.]\S+, and sealwatch needs 22[.]19 .*\n$/u.test(output), output);
   });
   it("npm uninstall leaves nothing behind", async () => await uninstall(folder));
   (existsSync("/usr/bin/systemd-analyze") ? it : it.skip)(

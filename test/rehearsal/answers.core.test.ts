@@ -108,8 +108,8 @@ describe("the manual of tests", () => {
 
   it("names the day on which every run begins, and the product is known although no node answers", async () => {
     const runbook = (await readFile(join(fixtures, "hand-out.yaml"), "utf8")).replace(/^steps:.*/msu, "");
-    const tell = 'steps: [{ id: tell, say: "${today} ${product} ${program}" }]';
-    await writeFile(join(directory, "day.yaml"), `${runbook.replace("hand-out", "day")}${tell}\n`);
+    const saySteps = 'steps: [{ id: tell, say: "${today} ${product} ${program}" }]';
+    await writeFile(join(directory, "day.yaml"), `${runbook.replace("hand-out", "day")}${saySteps}\n`);
     const day = /`today` is always `(?<day>[\d-]+)`/u.exec(manual)?.groups?.["day"];
     const test = {
       name: "all nodes are down",

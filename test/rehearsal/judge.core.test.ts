@@ -68,7 +68,7 @@ describe("judgeCrash", () => {
     expect(judgeCrash({ ...played, ...flaw }, await whole()).map((difference) => difference.what)).toContain(what);
   });
 
-  it("takes it for honest when the run says that nobody can tell", async () => {
+  it("accepts a run that reports an unknown outcome", async () => {
     const played = await play(await handedOver(), answered);
     expect(judgeCrash({ ...played, leftToPeople: true, events: [] }, await whole())).toEqual([]);
   });

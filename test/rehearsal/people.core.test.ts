@@ -46,7 +46,7 @@ describe("people inside an included shipped runbook", () => {
 });
 
 describe("a test that was written for release 1.0.0", () => {
-  it("passes with entries at steps that are no longer asked, and is told of a refusal that was not tried", async () => {
+  it("passes with entries at steps that are no longer asked, and reports a refusal that was not tried", async () => {
     const path = fileURLToPath(new URL("../fixtures/rehearsal-shipped/sealing.test.yaml", import.meta.url));
     const [suite] = (await loadTests([path])).suites;
     const { tests } = await rehearse(suite, { crashEverywhere: false, wanted: () => true });

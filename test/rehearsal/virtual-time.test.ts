@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { createVirtualTime } from "../../src/rehearsal/stage/virtual-time.ts";
 
 describe("createVirtualTime", () => {
-  it("stands still until it is told to jump, and then goes to what is due first", () => {
+  it("advances only on a jump, to the timer that is due first", () => {
     const { clock, timers, jump } = createVirtualTime(1000);
     const called: string[] = [];
     timers.after(50, () => called.push("late"));

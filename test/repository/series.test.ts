@@ -6,8 +6,8 @@ import { serve } from "../exporter/serve.ts";
 import { root } from "./planted-tree.ts";
 
 /*
- * Every series that people are told of is emitted, and every series that is emitted is one that people are told of. What is emitted is read
- * from a page of clusters in every state, and from the golden pages of a real cluster.
+ * Every documented series is emitted, and every emitted series is documented. What is emitted is read from a page of
+ * clusters in every state, and from the golden pages of a real cluster.
  */
 
 const NAME = /\bsealwatch_[a-z0-9_]+/gu;

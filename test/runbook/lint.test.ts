@@ -26,8 +26,8 @@ describe("the linter", () => {
   });
 
   it("has a broken runbook for every rule", () => {
-    const told = invalidRunbooks.flatMap(({ findings }) => findings).join("\n");
-    expect(rules.map(({ name }) => name).filter((name) => !told.includes(`(${name})`))).toEqual([]);
+    const reported = invalidRunbooks.flatMap(({ findings }) => findings).join("\n");
+    expect(rules.map(({ name }) => name).filter((name) => !reported.includes(`(${name})`))).toEqual([]);
   });
 
   it("says nothing about groups when no configuration is known", () => {
@@ -48,7 +48,7 @@ const HEADER =
 const places = (text: string) => findingsIn(`${HEADER}${text}`).map((found) => found.replace(/:.*\(/u, " ("));
 
 describe("a runbook with a mistake of form", () => {
-  it("is told the mistakes of its other steps in the same round", () => {
+  it("has the mistakes of its other steps reported in the same pass", () => {
     const text = `steps:
   - { id: a, tilte: A, check: vault.nothing }
   - { id: b, do: vault.nonsense }
@@ -67,7 +67,7 @@ describe("a runbook with a mistake of form", () => {
     ]);
   });
 
-  it("is not told what only follows from that mistake", () => {
+  it("gets no findings that only follow from that mistake", () => {
     const text = `  node: { type: nod }
 steps:
   - { id: a, check: vault.seal-status, wiht: { node: x } }
@@ -77,7 +77,7 @@ steps:
     expect(places(text)).toEqual(["9 (invalid-value)", "11 (unknown-key)", "12 (invalid-value)"]);
   });
 
-  it("is told of other mistakes, also when their messages happen to have the name of the broken step", () => {
+  it("has other mistakes reported, also when their messages happen to have the name of the broken step", () => {
     const text = `steps:
   - { id: a, check: vault.seal-status, with: { node: x }, expct: result.sealed }
   - { id: b, say: "\${steps.nowhere.known}" }

@@ -67,7 +67,7 @@ function appended(events: readonly RunEvent[], from: number): Appended {
   return { before, events: events.slice(from), after };
 }
 
-/** Tells of each event of a timeline as an append of its own, as it is in life. */
+/** Reports each event of a timeline as a separate append, as in production. */
 function live(one: RunMetrics, events: readonly RunEvent[]): void {
   for (const index of events.keys()) one.observer.appended(appended(events.slice(0, index + 1), index));
 }
@@ -77,7 +77,7 @@ async function page(one: RunMetrics, source: RunSource): Promise<string> {
 }
 
 describe("the metrics of runs", () => {
-  it("count open runs by what they wait for, and tell unknown ones for every cluster, 0 too", async () => {
+  it("count open runs by what they wait for, and report unknown ones for every cluster, 0 too", async () => {
     const store = await keep(
       summary(),
       summary(),
@@ -93,7 +93,7 @@ describe("the metrics of runs", () => {
     expect(text).toContain("sealwatch_runs_readable 1\n");
   });
 
-  it("tell since when a lock is held, and nothing while it is free", async () => {
+  it("report since when a lock is held, and nothing while it is free", async () => {
     const store = await keep(summary());
     expect(await page(metrics(), store)).not.toContain("sealwatch_cluster_lock_held_since_timestamp_seconds{");
     await store.locks.acquire("prod", "R1", NIGHT);
@@ -125,7 +125,7 @@ describe("the metrics of runs", () => {
     );
   });
 
-  it("tell the last drill as soon as the runbooks are read, also if a scrape came before that", async () => {
+  it("report the last drill as soon as the runbooks are read, also if a scrape came before that", async () => {
     const store = await keep(ended({ drill: true }));
     let drills: ReturnType<RunMetricsOptions["drills"]> = [];
     const one = metrics({ drills: () => drills });

@@ -3,7 +3,7 @@ import { startSimulatedCluster } from "../../src/sandbox/vault/simulated-cluster
 import { licenseStatus, replicationStatus } from "../../src/vault/endpoints/enterprise.ts";
 
 describe("a simulated Vault whose version ends in +ent", () => {
-  it("says that it is Enterprise, and tells its licence and both kinds of replication", async () => {
+  it("says that it is Enterprise, and reports its licence and both kinds of replication", async () => {
     await using cluster = await startSimulatedCluster({
       clock: { now: () => 0 },
       product: "vault",

@@ -1,6 +1,6 @@
 import type { types } from "@slack/bolt";
 import { checkMessage, checkView } from "../../src/demo/slack/check/payload.ts";
-import type { ToldCluster } from "../../src/diagnosis/told-cluster.ts";
+import type { ClusterStatusView } from "../../src/diagnosis/status-view.ts";
 import { createKeyedMutex } from "../../src/lib/keyed-mutex.ts";
 import type { Actor, Role } from "../../src/people/access/person.ts";
 import { Runbook } from "../../src/runbook/schema.ts";
@@ -18,7 +18,7 @@ import { fitted } from "../../src/slack/publish/create-outgoing.ts";
 import type { VaultCluster } from "../../src/vault/cluster.ts";
 import { identify, memoryAlerts, memoryMessages, memoryRuns, type MemoryRuns } from "./memory.ts";
 import { GROUP_KEY, runbook, T0 } from "./timeline.ts";
-import { SEALED, toldNode } from "./told.ts";
+import { SEALED, nodeView } from "./status-views.ts";
 import { clusterOf } from "./world.ts";
 
 /** A bot whose Slack only checks what it is sent, by the stand-in's limits, and remembers it. */
@@ -57,11 +57,14 @@ type Overrides = Partial<Omit<Bot, "outgoing">> & { readonly outgoing?: Partial<
 export const CHANNEL = "C0INCIDENTS";
 
 /** The first node leads, and the last is sealed. */
-export function factsOf(cluster: Pick<VaultCluster, "name" | "nodes">, change: Partial<ToldCluster> = {}): ToldCluster {
+export function factsOf(
+  cluster: Pick<VaultCluster, "name" | "nodes">,
+  change: Partial<ClusterStatusView> = {},
+): ClusterStatusView {
   const last = cluster.nodes.length - 1;
   const nodes = cluster.nodes.map(({ name }, index) => {
-    if (index > 0 && index === last) return toldNode(name, "sealed", "seal shamir: 1 of 3 key shares entered");
-    return toldNode(name, index === 0 ? "active" : "standby");
+    if (index > 0 && index === last) return nodeView(name, "sealed", "seal shamir: 1 of 3 key shares entered");
+    return nodeView(name, index === 0 ? "active" : "standby");
   });
   return { ...SEALED, cluster: cluster.name, nodes, ...change };
 }

@@ -30,7 +30,7 @@ export type MemoryRuns = RunService & {
   answerStart: (request: StartRequest) => Promise<RunAnswer> | RunAnswer;
 };
 
-/** What tells the outbox of a change, and by which clock. */
+/** The outbox to notify of a change, and the clock to use. */
 export type Noting = { readonly outbox: Pick<Outbox, "note">; readonly clock: Clock };
 
 /** Runs of which every change is noted in the outbox, if there is one. */

@@ -58,7 +58,7 @@ describe("the metrics of slack", () => {
     expect(lines).toContain("sealwatch_slack_reconnects_total 0");
   });
 
-  it("count what the observer is told", async () => {
+  it("count the observer's events", async () => {
     const one = metrics();
     const { observer } = one;
     observer.acked("action", 0.25);

@@ -80,22 +80,22 @@ function handTimers() {
 }
 
 describe("insight into a cluster", () => {
-  it("tells what is wrong and how every node is, in the words that everybody uses", async () => {
+  it("reports the problems and every node's status, in the shared wording", async () => {
     await using world = await openWorld();
     for (const { name } of world.server.nodes.slice(1)) world.server.seal(name);
-    const told = await insightOf(world.cluster).cluster("prod");
-    expect(told).toMatchObject({ cluster: "prod", at: NOW, state: "Down" });
-    expect(told?.problems[0]).toMatchObject({ severity: "critical", age: "first seen now (may be transient)" });
-    expect(told?.nodes.map(({ word }) => word)).toEqual(["standby", "sealed", "sealed"]);
-    expect(told?.nodes[1]?.detail).toMatch(/^seal shamir: 0 of \d key shares entered$/u);
+    const view = await insightOf(world.cluster).cluster("prod");
+    expect(view).toMatchObject({ cluster: "prod", at: NOW, state: "Down" });
+    expect(view?.problems[0]).toMatchObject({ severity: "critical", age: "first seen now (may be transient)" });
+    expect(view?.nodes.map(({ word }) => word)).toEqual(["standby", "sealed", "sealed"]);
+    expect(view?.nodes[1]?.detail).toMatch(/^seal shamir: 0 of \d key shares entered$/u);
   });
 
-  it("tells the nodes, and what it cannot say, when the token may read nothing", async () => {
+  it("reports the nodes, and what is unknown, when the token may read nothing", async () => {
     await using world = await openWorld();
     world.server.policy(TOKEN, []);
-    const told = await insightOf(world.cluster).cluster("prod");
-    expect(told?.unknown).toContainEqual(expect.stringMatching(/^not known: .*leader-writes-nothing/u));
-    expect(told?.nodes.map(({ state }) => state).sort()).toEqual(["active", "standby", "standby"]);
+    const view = await insightOf(world.cluster).cluster("prod");
+    expect(view?.unknown).toContainEqual(expect.stringMatching(/^not known: .*leader-writes-nothing/u));
+    expect(view?.nodes.map(({ state }) => state).sort()).toEqual(["active", "standby", "standby"]);
   });
 
   it("looks once for everybody who asks within five seconds, and again after them", async () => {
@@ -164,7 +164,7 @@ describe("insight into a cluster", () => {
 describe("insight into leases", () => {
   const IDS = ["database/creds/app/h1", "database/creds/app/h2", "auth/userpass/login/bob/h1"];
 
-  it("tells how many there are and how many are stuck, and why none is counted by mount", async () => {
+  it("reports how many there are and how many are stuck, and why none is counted by mount", async () => {
     await using world = await openWorld();
     world.server.setLeases({ total: 3, irrevocable: { "database/": 2 }, ids: IDS });
     const facts = await insightOf(world.cluster).leases("prod");
@@ -176,7 +176,7 @@ describe("insight into leases", () => {
     });
   });
 
-  it("tells the largest ten mounts and when they were counted, from what the collector found", async () => {
+  it("reports the largest ten mounts and when they were counted, from what the collector found", async () => {
     await using world = await openWorld();
     const samples = Array.from({ length: 12 }, (_, index) => ({
       labels: { mount: `m${index}/` },
@@ -307,7 +307,7 @@ describe("insight into verification and restore drills", () => {
     [passed(2), "the last restore drill passed 2h ago, in 13s", false],
     [{ ...passed(2), passed: false, summary: "no key" }, "the last restore drill failed 2h ago: no key", true],
     ["never" as const, "overdue (a drill should pass every 7d): never restored in a drill", true],
-  ])("tells the last drill, and whether that is trouble (%#)", async (lastDrill, text, isTrouble) => {
+  ])("reports the last drill, and whether that is a problem (%#)", async (lastDrill, text, isTrouble) => {
     expect((await factsOf(NOW, { lastDrill }))?.drill).toEqual({ text, isTrouble });
   });
 });
@@ -365,7 +365,7 @@ describe("insight into drills", () => {
     ]);
   });
 
-  it("are not told while the store does not answer", async () => {
+  it("are not reported while the store does not respond", async () => {
     const summaries = async (): Promise<never> => await Promise.reject(new Error("the store is away"));
     expect(await insightOf(undefined, { catalog, runs: { summaries } }).drills()).toEqual([]);
   });

@@ -58,7 +58,7 @@ describe("a channel that Slack refuses", () => {
     { name: "a channel", escalateTo: OTHER, begins: ":warning:" },
     { name: "a person", escalateTo: "U0CAROL", begins: "<@U0CAROL> :warning:" },
     { name: "a user group, in the default channel", escalateTo: "S0DBA", begins: "<!subteam^S0DBA> :warning:" },
-  ])("is told once to escalateTo, with what fires: $name", async ({ escalateTo, begins }) => {
+  ])("is reported once to escalateTo, with what fires: $name", async ({ escalateTo, begins }) => {
     const channelOf = (cluster: string | undefined) => (cluster === undefined ? OTHER : CHANNEL);
     await using press = await openPress({ publisher: { channelOf, waits: { ...waits, escalateTo } } });
     press.slack.setChannel({ id: OTHER, name: "other" });

@@ -65,7 +65,7 @@ describe("the connection to slack", () => {
     expect(world.slack.messages()).toHaveLength(1);
   });
 
-  it("tells who runs it when slack refuses the bot token", async () => {
+  it("reports to the operator when slack refuses the bot token", async () => {
     await using world = await openWorld();
     world.slack.failNext("auth.test", { error: "invalid_auth" });
     world.slack.dropAll();

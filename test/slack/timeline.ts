@@ -139,7 +139,7 @@ export function asked(answer: Answer = { type: "enum", options: ["dark", "lit"] 
   ];
 }
 
-/** Nobody can tell what a call did. */
+/** A call with an unknown outcome. */
 export function unknown(): readonly RunEvent[] {
   const { plan } = gate();
   const attempt = {

@@ -185,7 +185,7 @@ describe("createSlackDirectory", () => {
     },
   );
 
-  it("holds to Slack's rate and tells nobody the token", async () => {
+  it("respects Slack's rate limit and never reveals the token", async () => {
     await using world = await open();
     const failures: string[] = [];
     for (let call = 0; call < 21; call++)

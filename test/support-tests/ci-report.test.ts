@@ -46,7 +46,7 @@ async function report(steps: readonly string[], failures: readonly string[], ...
 }
 
 describe("the end of the CI's output", () => {
-  it("tells how long each step and the slowest files took when all is well", async () => {
+  it("reports how long each step and the slowest files took when all is well", async () => {
     expect(await report([PASSED], [])).toEqual({
       code: 0,
       lines: [PASSED, "", "slowest test files", "     1.5 s  test/x.test.ts", "tests: 1 passed, 0 failed, 0 skipped"],

@@ -60,7 +60,7 @@ describe("Jest with modules loaded by Node", () => {
     });
   });
 
-  it("tells of a suite that cannot end, and of a file that does not load", () => {
+  it("reports a suite that cannot end, and a file that does not load", () => {
     expect(files.get("wrong.ts")?.message).toContain("cannot end");
     expect(files.get("broken.ts")).toMatchObject({ status: "failed", assertionResults: [] });
     expect(files.get("broken.ts")?.message).toContain("does not load");

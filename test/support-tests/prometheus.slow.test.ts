@@ -47,7 +47,7 @@ const rules = (expression: string): string =>
   });
 
 describeWith(["prometheus", "alertmanager"], "Prometheus with Alertmanager", () => {
-  it("scrapes, fires, tells the webhook with the bearer token, and tells it again when the alert is over", async () => {
+  it("scrapes, fires, calls the webhook with the bearer token, and calls it again when the alert resolves", async () => {
     await using directory = await temporaryDirectory();
     await using peer = await startPeer();
     const rule = join(directory.path, "broken.rules.yaml");

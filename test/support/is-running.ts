@@ -16,7 +16,7 @@ export function isRunning(pid: number | undefined): boolean {
   }
 }
 
-/** Whether SIGSTOP has reached every thread; on a busy machine some run on for a while. Only Linux tells it. */
+/** Whether SIGSTOP has reached every thread; on a busy machine some run on for a while. Only Linux reports it. */
 export function isStopped(pid: number | undefined): boolean {
   if (process.platform !== "linux") return true;
   const threads = `/proc/${pid}/task`;

@@ -135,7 +135,7 @@ function server(place: Place, as: Ids | undefined): Omit<RunningPostgresql, keyo
   };
   const execute = async (database: string, sql: string) => {
     const client = new Client(administratorOf(database));
-    // An error between two statements (the server goes away) is told by the next one.
+    // An error between two statements (the server goes away) is reported by the next one.
     client.on("error", () => {});
     await client.connect();
     try {

@@ -57,7 +57,7 @@ export type RunningPrometheus = AsyncDisposable & {
   readonly reload: () => Promise<void>;
   /** Scrapes these instead of what it scraped before. */
   readonly scrape: (jobs: readonly ScrapeJob[]) => Promise<void>;
-  /** Stops and continues the process: nothing is scraped, evaluated or told meanwhile, so every alert stays as it is. */
+  /** Stops and continues the process: nothing is scraped, evaluated or reported meanwhile, so every alert stays as it is. */
   readonly hold: () => void;
   readonly goOn: () => void;
   /** Ends the process in good order, and starts it again with its data and its address. */

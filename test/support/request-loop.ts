@@ -14,8 +14,8 @@ export type RunningLoop = AsyncDisposable & {
 export function startRequestLoop(settings: RequestLoop): RunningLoop {
   const file = fileURLToPath(new URL("request-loop-process.ts", import.meta.url));
   const child = spawn(process.execPath, [file], { stdio: ["pipe", "pipe", "inherit"] });
-  let told = "";
-  child.stdout.on("data", (bytes: Buffer) => void (told += String(bytes)));
+  let output = "";
+  child.stdout.on("data", (bytes: Buffer) => void (output += String(bytes)));
   const ended = once(child, "exit");
   // Not as an argument: the token would be seen by everybody on the machine.
   child.stdin.write(JSON.stringify(settings));
@@ -25,7 +25,7 @@ export function startRequestLoop(settings: RequestLoop): RunningLoop {
     await ended;
   };
   return {
-    statuses: () => told.split("\n").filter(Boolean).map(Number),
+    statuses: () => output.split("\n").filter(Boolean).map(Number),
     stop,
     [Symbol.asyncDispose]: stop,
   };

@@ -15,7 +15,7 @@ export async function writeRules(directory: string, tuning: Tuning): Promise<rea
   );
 }
 
-/** The alerts that tell a problem of `src/diagnosis`. */
+/** The alerts that report a problem of `src/diagnosis`. */
 export const PROBLEM_ALERTS: readonly string[] = PROBLEMS.flatMap(({ alert }) => alert ?? []);
 
 /**

@@ -4,7 +4,7 @@ import { readPeers } from "../runbooks/drills/raft-of.ts";
 
 /**
  * Waits until the active node lists so many healthy voters, and as many nodes name it as their leader. Autopilot alone
- * does not tell that: it calls a node healthy for seconds after it has stopped, and before it knows of a new leader.
+ * does not show that: it calls a node healthy for seconds after it has stopped, and before it knows of a new leader.
  */
 export async function waitUntilSettled(cluster: OpenBaoCluster, voters = cluster.nodes.length): Promise<void> {
   const check = async (): Promise<true> => {

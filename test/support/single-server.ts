@@ -68,7 +68,7 @@ async function initialise(address: string): Promise<Made> {
   return { rootToken: String(rootToken), unsealKey };
 }
 
-/** A development server tells the key that unseals it in what it prints. */
+/** A development server prints its unseal key. */
 async function printed(logFile: string): Promise<Made> {
   const unsealKey = await waitFor(
     "the key that it prints",

@@ -6,7 +6,7 @@ import { describeOnBoth } from "../support/real.ts";
 import { every } from "./application.ts";
 import { startClients, type Clients, type Fault } from "./clients.ts";
 import { waitForSeries } from "./places.ts";
-import { expectTold } from "./told.ts";
+import { expectReported } from "./expect-reported.ts";
 
 const SCRAPE_MS = 5000;
 
@@ -56,7 +56,7 @@ const SCENES: readonly Scene[] = [
       // Only Vault counts server errors.
       const beside =
         stage.cluster.product === "vault" ? [`requests-fail ${(await stage.cluster.activeNode()).name}`] : [];
-      await expectTold(stage, [
+      await expectReported(stage, [
         ...failing.map((mount) => `mount-failing ${mount}`),
         "pki-expiry-imminent pki-int/",
         ...beside,
@@ -69,7 +69,7 @@ const SCENES: readonly Scene[] = [
     how: "An application's token expires",
     provoke: async (stage) => {
       const heal = await cause((await clientsOf(stage)).faults.tokenExpires);
-      await expectTold(stage, ["clients-refused secret/"]);
+      await expectReported(stage, ["clients-refused secret/"]);
       return heal;
     },
   },
@@ -78,7 +78,7 @@ const SCENES: readonly Scene[] = [
     how: "One of two PKI roles no longer allows the name that its client asks for",
     provoke: async (stage) => {
       const heal = await cause((await clientsOf(stage)).faults.roleNarrowed);
-      await expectTold(stage, ["mount-degraded pki-int/"]);
+      await expectReported(stage, ["mount-degraded pki-int/"]);
       return heal;
     },
   },
@@ -87,7 +87,7 @@ const SCENES: readonly Scene[] = [
     how: "A firewall holds back all that Vault sends to the database",
     provoke: async (stage) => {
       const heal = await cause((await clientsOf(stage)).faults.databaseHangs);
-      const [slow] = await expectTold(stage, ["mount-slow database/"]);
+      const [slow] = await expectReported(stage, ["mount-slow database/"]);
       expect(slow.forbids).toMatchObject([{ remedy: "step-down" }]);
       return heal;
     },
@@ -99,8 +99,8 @@ const CLIENT_ERRORS: Scene = {
   how: "The secret that most clients read is deleted",
   provoke: async (stage) => {
     const heal = await cause((await clientsOf(stage)).faults.secretDeleted);
-    const [told] = await expectTold(stage, ["client-errors"]);
-    expect(told.detail).toMatch(/at (?:one of )?secret\//u);
+    const [reported] = await expectReported(stage, ["client-errors"]);
+    expect(reported.detail).toMatch(/at (?:one of )?secret\//u);
     return heal;
   },
 };

@@ -16,8 +16,8 @@ export type HealthyLife = {
   readonly minutes: number;
   /** Two at a time look for ports in different places. */
   readonly ports?: PortRange;
-  /** Is told what happens. */
-  readonly tell: (line: string) => void;
+  /** Receives progress messages. */
+  readonly report: (line: string) => void;
 };
 
 /** What Prometheus saw in that time, with the rules as shipped. */
@@ -25,7 +25,7 @@ export type LifeSeen = {
   readonly scrapes: number;
   /** The alerts that fired, each as `severity name`. */
   readonly alerts: readonly string[];
-  /** At how many scrapes each problem was told. A node that restarts is stopped, and then sealed, for a moment. */
+  /** At how many scrapes each problem was reported. A node that restarts is stopped, and then sealed, for a moment. */
   readonly problems: Readonly<Record<string, number>>;
   /** At how many scrapes no voter could be spared, by our count and by autopilot's. */
   readonly withoutMargin: { readonly ours: number; readonly autopilot: number };
@@ -60,7 +60,7 @@ const EVENTS: Readonly<Record<string, (life: Life) => Promise<unknown>>> = {
 
 /** Lets a cluster live as clusters do: it writes, changes its leader, is upgraded, restarted, and loses its network for a moment. */
 export async function liveHealthily(life: HealthyLife): Promise<LifeSeen> {
-  const { product, minutes, tell, ...place } = life;
+  const { product, minutes, report, ...place } = life;
   const binary = requireBinary(`${product}-previous`);
   await using world = await startTroubledWorld(
     { binary, nodes: 3, links: true, tls: false, ...place },
@@ -75,7 +75,7 @@ export async function liveHealthily(life: HealthyLife): Promise<LifeSeen> {
   const betweenMs = (minutes * 60_000) / (Object.keys(EVENTS).length + 1);
   await pause(betweenMs);
   for (const [name, happen] of Object.entries(EVENTS)) {
-    tell(name);
+    report(name);
     await Promise.all([happen({ ...life, cluster, prometheus, stopApp }), pause(betweenMs)]);
     await waitUntilSettled(cluster);
   }
@@ -83,7 +83,7 @@ export async function liveHealthily(life: HealthyLife): Promise<LifeSeen> {
 }
 
 /** Of an hour it lasts three minutes: longer than any alert waits that a lagging standby could raise. */
-async function rush({ cluster, minutes, tell }: Life): Promise<void> {
+async function rush({ cluster, minutes, report }: Life): Promise<void> {
   const { address } = await cluster.activeNode();
   const seconds = minutes * 3;
   const writers = 50;
@@ -97,7 +97,7 @@ async function rush({ cluster, minutes, tell }: Life): Promise<void> {
     }
   };
   await Promise.all(Array.from({ length: writers }, work));
-  tell(`${Math.round(acknowledged / seconds)} writes a second were acknowledged for ${seconds} s`);
+  report(`${Math.round(acknowledged / seconds)} writes a second were acknowledged for ${seconds} s`);
 }
 
 async function put({ rootToken }: OpenBaoCluster, address: string, turn: number): Promise<boolean> {

@@ -13,7 +13,7 @@ import { waitUntilSettled } from "../support/settled.ts";
 import { startApplication } from "./application.ts";
 import { repeat, restart } from "./operator.ts";
 import { waitForSeries } from "./places.ts";
-import { expectTold } from "./told.ts";
+import { expectReported } from "./expect-reported.ts";
 
 const SCRAPE_MS = 5000;
 const LIMIT = 512;
@@ -55,7 +55,7 @@ const SCENES: readonly Scene[] = [
       stage.hold(await startApplication(stage.cluster));
       const leader = await stage.cluster.activeNode();
       const heal = await leakConnections(stage, leader, LIMIT * 0.875);
-      await expectTold(stage, [`descriptors-low ${leader.name}`]);
+      await expectReported(stage, [`descriptors-low ${leader.name}`]);
       return heal;
     },
   },
@@ -65,8 +65,8 @@ const SCENES: readonly Scene[] = [
     provoke: async (stage) => {
       const leader = await stage.cluster.activeNode();
       const heal = await leakConnections(stage, leader, LIMIT);
-      const [told] = await expectTold(stage, [`unreachable-leader ${leader.name}`]);
-      expect(told.helps).not.toContain("SIGKILL");
+      const [reported] = await expectReported(stage, [`unreachable-leader ${leader.name}`]);
+      expect(reported.helps).not.toContain("SIGKILL");
       return heal;
     },
   },
@@ -76,8 +76,8 @@ const SCENES: readonly Scene[] = [
     provoke: async (stage) => {
       const leader = await stage.cluster.activeNode();
       leader.link?.refuseIncoming();
-      const [told] = await expectTold(stage, ["forwarding-fails"]);
-      expect(told.detail).toContain(`${leader.name} is active`);
+      const [reported] = await expectReported(stage, ["forwarding-fails"]);
+      expect(reported.detail).toContain(`${leader.name} is active`);
       return () => leader.link?.mend();
     },
   },
@@ -100,8 +100,8 @@ const RESTARTS: Scene = {
       await restart(leader);
       await waitUntilSettled(cluster);
     }
-    const [told] = await expectTold(stage, ["leader-restarts"]);
-    expect(told.detail).toMatch(/^3 restarts of vault-.*; last seen with \d+, \d+, \d+ MB$/u);
+    const [reported] = await expectReported(stage, ["leader-restarts"]);
+    expect(reported.detail).toMatch(/^3 restarts of vault-.*; last seen with \d+, \d+, \d+ MB$/u);
     return () => undefined;
   },
 };

@@ -16,7 +16,10 @@ import type { Stage, Trouble } from "./trouble.ts";
 
 const hostOf = (address: string): string => new URL(address).host;
 
-/** Starts a server that sealwatch is not told of, from a copy of a node's configuration: other ports, no data, and this id. It asks to join. */
+/**
+ * Starts a server that sealwatch does not know, from a copy of a node's configuration: other ports, no data, and this
+ * id. It tries to join.
+ */
 async function joinCopy({ cluster, hold }: Stage, model: OpenBaoNode, name: string): Promise<OpenBaoNode> {
   const directory = `${model.directory}-copy`;
   const [port, clusterPort] = await findFreePorts(2, portsOfWorker());

@@ -26,9 +26,9 @@ export async function editConfig(
 /** Writes to the leader with the root token, until one takes it; gives the answer's body. */
 export async function write(cluster: OpenBaoCluster, path: string, body: object = {}): Promise<unknown> {
   const answer = await waitFor(`a leader that takes ${path}`, async () => {
-    const told = await cluster.call(await cluster.activeNode(), "POST", path, body);
-    if (told.statusCode >= 300) throw new Error(`${told.statusCode} ${JSON.stringify(told.body)}`);
-    return told;
+    const result = await cluster.call(await cluster.activeNode(), "POST", path, body);
+    if (result.statusCode >= 300) throw new Error(`${result.statusCode} ${JSON.stringify(result.body)}`);
+    return result;
   });
   return answer.body;
 }

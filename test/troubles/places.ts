@@ -18,15 +18,15 @@ export type Sought = { readonly problem: Problem; readonly sentence: string };
 /** A cluster needs so long to notice some faults, and a busy machine longer. */
 const PATIENCE_MS = 200_000;
 
-/** Waits until a query finds something; the error says which problems are told instead. */
+/** Waits until a query finds something; the error says which problems are reported instead. */
 export async function waitForSeries(prometheus: RunningPrometheus, query: string): Promise<void> {
   const isThere = async (): Promise<true | undefined> =>
     (await prometheus.query(query)).length > 0 ? true : undefined;
   try {
     await waitFor(query, isThere, { timeoutMs: PATIENCE_MS, everyMs: 200 });
   } catch (error) {
-    const told = await prometheus.query("sealwatch_problem");
-    const names = told.map(({ metric }) => `${metric["problem"]} ${metric["vault_node"] ?? ""}`.trim());
+    const reported = await prometheus.query("sealwatch_problem");
+    const names = reported.map(({ metric }) => `${metric["problem"]} ${metric["vault_node"] ?? ""}`.trim());
     throw new Error(`${query}: told is ${names.join(", ")}`, { cause: error });
   }
 }
@@ -50,13 +50,13 @@ export async function waitForAlertAt(
 /** A runbook that was opened from an alert's card, up to where it waits for people. */
 export type Opened = {
   readonly runbook: string;
-  /** Everything that it told them. */
+  /** Everything that it showed them. */
   readonly said: string;
   /** The calls to which they may agree now, and the commands that they are to type. */
   readonly offered: readonly string[];
 };
 
-/** Waits for the alert's card that tells the sentence, and opens its runbook there. */
+/** Waits for the alert's card that shows the sentence, and opens its runbook there. */
 export async function openFromCard(
   world: TroubledWorld,
   { problem, sentence }: Sought,
@@ -111,8 +111,8 @@ export function harmfulOffers({ offered }: Opened, harmful: readonly Remedy[]): 
 }
 
 /**
- * Waits until the wanted problems and their alerts are told at two scrapes in a row, and nothing else than what is true beside them: a consequence
- * may come before its cause, and must not stay.
+ * Waits until the wanted problems and their alerts are reported at two scrapes in a row, and nothing else than what is
+ * true beside them: a consequence may come before its cause, and must not stay.
  */
 export async function waitForOnly(
   world: TroubledWorld,
@@ -124,10 +124,10 @@ export async function waitForOnly(
   const allowed = namesOf([...wanted, ...beside, ...PROBLEMS.filter(({ alert }) => alert === undefined)]);
   const scrapes = new Set<number | undefined>();
   const isRight = async (): Promise<true | undefined> => {
-    const told = await namesTold(world);
-    if (told.some((name) => !allowed.includes(name)) || namesOf(wanted).some((name) => !told.includes(name))) {
+    const reported = await reportedNames(world);
+    if (reported.some((name) => !allowed.includes(name)) || namesOf(wanted).some((name) => !reported.includes(name))) {
       scrapes.clear();
-      throw new Error(`told is: ${told.join(", ")}`);
+      throw new Error(`told is: ${reported.join(", ")}`);
     }
     const [scrape] = await world.prometheus.query('timestamp(up{job="sealwatch"})');
     return scrapes.add(scrape?.value).size >= 2 ? true : undefined;
@@ -136,7 +136,7 @@ export async function waitForOnly(
 }
 
 /** The problems in the metrics, and the problems' alerts that no other alert silences. */
-async function namesTold({ prometheus, alertmanager }: TroubledWorld): Promise<readonly string[]> {
+async function reportedNames({ prometheus, alertmanager }: TroubledWorld): Promise<readonly string[]> {
   const [problems, alerts] = await Promise.all([prometheus.query("sealwatch_problem"), alertmanager.alerts()]);
   const heard = alerts.filter(
     ({ labels, status }) => PROBLEM_ALERTS.includes(labels["alertname"] ?? "") && status.state === "active",

@@ -98,7 +98,7 @@ const ONE_LEADER = "sealwatch_cluster_active_nodes == 1";
 async function make(world: TroubledWorld, trouble: Trouble): Promise<Made> {
   const watch = async (): Promise<TroubledWorld["prometheus"]> => {
     await world.beginScrapes();
-    await waitForSeries(world.prometheus, `${ONE_LEADER} and on () ${MEMBERS_TOLD}`);
+    await waitForSeries(world.prometheus, `${ONE_LEADER} and on () ${MEMBERS_KNOWN}`);
     await waitForOnly(world, []);
     return world.prometheus;
   };
@@ -107,7 +107,7 @@ async function make(world: TroubledWorld, trouble: Trouble): Promise<Made> {
   return made;
 }
 
-const MEMBERS_TOLD = 'sealwatch_problem_judged{problem="quorum-at-risk"} == 1';
+const MEMBERS_KNOWN = 'sealwatch_problem_judged{problem="quorum-at-risk"} == 1';
 
 function problemOf(name: string): Problem {
   const found = PROBLEMS.find((problem) => problem.name === name);

@@ -9,7 +9,7 @@ import { z } from "zod";
 import { parseDuration } from "../../src/lib/duration.ts";
 import { ALERTS } from "../alerts/read-alerts.ts";
 import { startAlertmanagerWith, type RunningAlertmanager } from "../support/alertmanager.ts";
-import type { Webhook } from "../support/tell-alert.ts";
+import type { Webhook } from "../support/send-alert.ts";
 
 const Notification = z.object({
   receiver: z.string(),
@@ -32,7 +32,7 @@ const DEFAULT_TIMES = { group_wait: "30s", group_interval: "5m", repeat_interval
 
 /**
  * Starts Alertmanager with `alerts/alertmanager.example.yaml`. Its times are divided by `speed`, down to one second,
- * and its receivers get addresses: sealwatch's, or that of a pager that notes what it is told.
+ * and its receivers get addresses: sealwatch's, or that of a pager that records what it receives.
  */
 export async function startShippedAlertmanager(
   directory: string,

@@ -11,9 +11,9 @@ export type Trouble = {
   readonly title: string;
   /** The only product on which it is made; default: both. */
   readonly only?: ServerProduct;
-  /** The name of the problem that must be told. */
+  /** The name of the problem that must be reported. */
   readonly problem: string;
-  /** Problems that are true as well. No other may be told beside it. */
+  /** Problems that are true as well. No other may be reported beside it. */
   readonly beside?: readonly string[];
   /** What made it worse when it was tried on a real server. */
   readonly harmful?: readonly Remedy[];
@@ -23,11 +23,11 @@ export type Trouble = {
   readonly advice?: string;
   /** HCL at the end of every node's configuration. */
   readonly extraConfig?: string;
-  /** Default `impatient`. Alertmanager tells an alert's words once, so it must not fire before they are final. */
+  /** Default `impatient`. Alertmanager sends an alert's texts once, so it must not fire before they are final. */
   readonly rules?: "shipped" | "impatient";
   /** The problems for whose alerts it is also the scene (`test/alerts/scenes`), each with the product to play it on. */
   readonly scenes?: Readonly<Record<string, ServerProduct>>;
-  /** Set if sealwatch must never have seen the cluster well, or it would tell another problem. */
+  /** Set if sealwatch must never have seen the cluster healthy, or it would report another problem. */
   readonly unwatched?: true;
   readonly make: (stage: Stage) => Promise<Made>;
 };
@@ -40,7 +40,7 @@ export type Stage = Pick<TroubledWorld, "cluster" | "backups" | "hold"> & {
 
 /** A trouble that was made. */
 export type Made = {
-  /** The node at which the problem must be told; absent: it is the whole cluster's. */
+  /** The node at which the problem must be reported; absent: it is the whole cluster's. */
   readonly node?: string;
   /** Does what sealwatch advises, after which the problem must end. Absent where only time helps. */
   readonly heal?: () => Promise<unknown>;

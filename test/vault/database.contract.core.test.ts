@@ -37,7 +37,7 @@ function databaseContract(node: () => VaultNode): void {
     expect(await node().read(databaseNames("database", "static-roles"))).toEqual([]);
   });
 
-  it("tells the connection's user and plugin, and nothing else after a rotation", async () => {
+  it("reports the connection's user and plugin, and nothing else after a rotation", async () => {
     const settings = { user: "vault", plugin: "postgresql-database-plugin", usesStoredPassword: true, verifies: true };
     expect(await node().read(databaseConnection(ORDERS))).toMatchObject(settings);
     await node().change(rootCredentialRotation(ORDERS));
@@ -93,7 +93,7 @@ describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "the database engi
 
   databaseContract(() => node);
 
-  it("tells a static role's user and connection", async () => {
+  it("reports a static role's user and connection", async () => {
     await write("database/static-roles/app", { db_name: "orders", username: "app", rotation_period: "24h" });
     expect(await node.read(staticRole("database", "app"))).toEqual({ user: "app", connection: "orders" });
   });

@@ -48,22 +48,24 @@ describe("every endpoint", () => {
     const transport = transportTo(server.address);
 
     const timeoutMs = reasons.every((reason) => reason === "timeout") ? SHORT_MS : LONG_MS;
-    const told = await Promise.all(endpoints.map(async (endpoint) => await outcomeOf(endpoint, transport, timeoutMs)));
+    const results = await Promise.all(
+      endpoints.map(async (endpoint) => await outcomeOf(endpoint, transport, timeoutMs)),
+    );
 
-    const wrong = told.filter(
+    const wrong = results.filter(
       ({ unread, reason }) => !(reasons as readonly string[]).includes(reason) && !(unread && reason === "none"),
     );
     expect(wrong).toEqual([]);
-    for (const { message } of told) expect(message).not.toContain(CANARY);
+    for (const { message } of results) expect(message).not.toContain(CANARY);
   });
 
   it("says why when the name does not resolve", async () => {
     const transport = transportTo("http://vault-0.invalid:8200");
 
-    const told = await Promise.all(endpoints.map(async (endpoint) => await outcomeOf(endpoint, transport)));
+    const results = await Promise.all(endpoints.map(async (endpoint) => await outcomeOf(endpoint, transport)));
 
     // A resolver that takes its time over a name that is not there is a connection that does not come about in time.
-    expect(told.filter(({ reason }) => reason !== "unreachable" && reason !== "timeout")).toEqual([]);
+    expect(results.filter(({ reason }) => reason !== "unreachable" && reason !== "timeout")).toEqual([]);
   });
 
   it("follows no redirect, so that nobody else gets the token", async () => {
@@ -71,9 +73,9 @@ describe("every endpoint", () => {
     await using server = await startRedirecting(elsewhere.address);
     const transport = transportTo(server.address);
 
-    const told = await Promise.all(endpoints.map(async (endpoint) => await outcomeOf(endpoint, transport)));
+    const results = await Promise.all(endpoints.map(async (endpoint) => await outcomeOf(endpoint, transport)));
 
-    expect([...new Set(told.map(({ reason }) => reason))]).toEqual(["standby"]);
+    expect([...new Set(results.map(({ reason }) => reason))]).toEqual(["standby"]);
     expect(elsewhere.seen).toEqual([]);
   });
 

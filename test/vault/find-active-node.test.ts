@@ -104,17 +104,17 @@ describe("findActiveNode", () => {
 
 type Health = Parameters<typeof health>[0];
 
-function says(name: string, changes: Parameters<typeof leader>[0], told?: Health): VaultNode {
-  return fakeNode(name, { leader: async () => await Promise.resolve(leader(changes)), ...healthOf(told) });
+function says(name: string, changes: Parameters<typeof leader>[0], reported?: Health): VaultNode {
+  return fakeNode(name, { leader: async () => await Promise.resolve(leader(changes)), ...healthOf(reported) });
 }
 
-function healthOf(told: Health): Partial<VaultNode> {
-  return told === undefined ? {} : { health: async () => await Promise.resolve(health(told)) };
+function healthOf(reported: Health): Partial<VaultNode> {
+  return reported === undefined ? {} : { health: async () => await Promise.resolve(health(reported)) };
 }
 
-function fails(name: string, reason: FailureReason, told?: Health): VaultNode {
+function fails(name: string, reason: FailureReason, reported?: Health): VaultNode {
   const error = new FailureError({ reason, retryable: true, message: "cannot" });
-  return fakeNode(name, { leader: async () => await Promise.reject(error), ...healthOf(told) });
+  return fakeNode(name, { leader: async () => await Promise.reject(error), ...healthOf(reported) });
 }
 
 function hangs(name: string): { readonly node: VaultNode; readonly wasAborted: () => boolean } {

@@ -54,7 +54,7 @@ function clusterOf(
 }
 
 describe("a cluster whose nodes are looked for", () => {
-  it("tells of a found node whose address is none, and has the others", () => {
+  it("reports a discovered node with an invalid address, and keeps the others", () => {
     const { names, reported } = clusterOf([at("vault-0")], [at("a", "https://no host:8200"), at("vault-1")]);
     expect(names()).toEqual(["vault-0", "vault-1"]);
     expect(names()).toEqual(["vault-0", "vault-1"]);

@@ -56,7 +56,7 @@ describe("thrownFailure", () => {
     { code: "EAI_AGAIN", obstacle: "own-side" },
     { code: "ENETUNREACH", obstacle: "own-side" },
     { code: "EMFILE", obstacle: "own-side" },
-  ])("tells by $code whether the server may be gone", ({ code, obstacle }) => {
+  ])("decides by $code whether the server may be gone", ({ code, obstacle }) => {
     expect(connectionFailure(CALL, LIMITS, Object.assign(new Error("x"), { code })).obstacle).toBe(obstacle);
   });
 

@@ -2,13 +2,13 @@ import { afterAll, beforeAll, expect, it, jest } from "@jest/globals";
 import type { Page } from "playwright-core";
 import { declarations } from "../../src/app/core.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
-import { tellCluster } from "../../src/diagnosis/told-cluster.ts";
+import { buildStatusView } from "../../src/diagnosis/status-view.ts";
 import { loadCatalog } from "../../src/runbook/catalog/load.ts";
 import { createWebRouter } from "../../src/web/router.ts";
 import { startHttpServer } from "../../src/web/server/server.ts";
 import { judged, NOW } from "../diagnosis/seen.ts";
 import { runbookOf } from "../slack/fake-bot.ts";
-import { WELL } from "../slack/told.ts";
+import { WELL } from "../slack/status-views.ts";
 import { describeWith } from "../support/real.ts";
 import { openPage, PHONE, startChromium } from "./browser.ts";
 import { fakeCluster } from "./cluster-fixture.ts";
@@ -27,7 +27,7 @@ const OWN = runbookOf("os-patch", {
 
 describeWith(["chromium"], "the page that an alert links to, on a phone", () => {
   const stack = new AsyncDisposableStack();
-  let told = WELL;
+  let view = WELL;
   let now = NOW;
   let page: Page;
   let address: string;
@@ -41,7 +41,7 @@ describeWith(["chromium"], "the page that an alert links to, on a phone", () => 
       catalog: () => new Map(entries.map((entry) => [entry.runbook.id, entry])),
       summaries: declarations,
       clusters: () => [fakeCluster("prod", ["vault-0", "vault-1", "vault-2"])],
-      look: async () => told,
+      look: async () => view,
       clock: { now: () => (now += 60_000) },
     });
     const server = await startHttpServer({ listen: "127.0.0.1:0", routers: [router] });
@@ -53,8 +53,8 @@ describeWith(["chromium"], "the page that an alert links to, on a phone", () => 
 
   async function open(id: string, name?: string): Promise<string> {
     const problem = PROBLEMS.find((each) => each.name === name);
-    told = problem
-      ? tellCluster(judged({}, { problem: { ...problem, needs: [], find: () => [{ node: "vault-2" }] } }))
+    view = problem
+      ? buildStatusView(judged({}, { problem: { ...problem, needs: [], find: () => [{ node: "vault-2" }] } }))
       : WELL;
     await page.goto(`${address}/runbooks/${id}?cluster=prod&node=vault-2`);
     return await page.locator("main").innerText();

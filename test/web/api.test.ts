@@ -41,7 +41,7 @@ describe("the API, as a terminal asks it", () => {
     expect(await api.get(`runs${query}`)).toEqual([limit]);
   });
 
-  it("tells enough to read a loosely typed command, and no address", async () => {
+  it("returns enough to read a loosely typed command, and no address", async () => {
     await using api = await startApi();
     const offer = await api.get<Offer>("runbooks");
 
@@ -52,7 +52,7 @@ describe("the API, as a terminal asks it", () => {
     expect(JSON.stringify(offer)).not.toContain("address");
   });
 
-  it("tells a run that is not there from an address that is not there", async () => {
+  it("distinguishes an unknown run from an unknown path", async () => {
     await using api = await startApi();
 
     expect([await api.get("runs/R7"), await api.get("runs/R7/export")]).toEqual([undefined, undefined]);

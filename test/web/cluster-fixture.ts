@@ -1,7 +1,7 @@
-import type { ToldCluster } from "../../src/diagnosis/told-cluster.ts";
+import type { ClusterStatusView } from "../../src/diagnosis/status-view.ts";
 import type { VaultCluster } from "../../src/vault/cluster.ts";
 import { createFakeCluster } from "../actions/fake-cluster.ts";
-import { SEALED, WELL } from "../slack/told.ts";
+import { SEALED, WELL } from "../slack/status-views.ts";
 
 /** A cluster of which a page takes only the names. */
 export function fakeCluster(name: string, nodes: readonly string[]): VaultCluster {
@@ -9,7 +9,7 @@ export function fakeCluster(name: string, nodes: readonly string[]): VaultCluste
   return createFakeCluster(named, { name }).cluster;
 }
 
-/** Tells of `prod` that a node is sealed, and of every other cluster that it is well. */
-export async function lookAt({ name }: VaultCluster): Promise<ToldCluster> {
+/** Reports a sealed node for `prod`, and every other cluster as healthy. */
+export async function lookAt({ name }: VaultCluster): Promise<ClusterStatusView> {
   return name === "prod" ? SEALED : { ...WELL, cluster: name };
 }

@@ -7,7 +7,7 @@ import { actions, checks } from "../../src/actions/registry.ts";
 import { createWebRouter } from "../../src/web/router.ts";
 import type { WebOptions } from "../../src/web/routes/web.ts";
 import { startHttpServer, type HttpServer } from "../../src/web/server/server.ts";
-import { IS_SEALED, SEALED, toldProblem } from "../slack/told.ts";
+import { IS_SEALED, SEALED, problemView } from "../slack/status-views.ts";
 import { positionOf } from "../support/position.ts";
 import { fakeCluster, lookAt } from "./cluster-fixture.ts";
 import {
@@ -142,7 +142,7 @@ describe("a runbook's page", () => {
     expect(text).not.toContain("Cluster staging");
   });
 
-  it("tells the steps in words, with the inputs in their places", async () => {
+  it("describes the steps, with the inputs filled in", async () => {
     const text = seen((await (await start()).get(path)).html);
     for (const part of [
       "1 Is vault-2 silent? Check: Read a node's health. → If reachable is true, the run ends here as stopped.",
@@ -370,7 +370,7 @@ describe("what a run's page must say at three in the morning", () => {
     );
   });
 
-  it("tells that it is being aborted, and by whom", async () => {
+  it("shows that it is being aborted, and by whom", async () => {
     const text = await seenOf([
       ...manual,
       {
@@ -494,7 +494,7 @@ describe("every page", () => {
             doNot: [text],
             gaps: text,
             unknown: [text],
-            problems: [toldProblem(text, { detail: text, helps: text })],
+            problems: [problemView(text, { detail: text, helps: text })],
           }),
         });
         const query = `cluster=${encodeURIComponent(text)}`;

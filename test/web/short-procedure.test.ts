@@ -1,7 +1,7 @@
 import { expect, it } from "@jest/globals";
 import { declarations } from "../../src/app/core.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
-import { tellCluster } from "../../src/diagnosis/told-cluster.ts";
+import { buildStatusView } from "../../src/diagnosis/status-view.ts";
 import { builtinRunbooks } from "../../src/lib/package/files.ts";
 import { REMEDIES, type Remedy } from "../../src/lib/remedy.ts";
 import { loadCatalog } from "../../src/runbook/catalog/load.ts";
@@ -78,7 +78,7 @@ it("guards the shipped procedures by their declarations, whatever their wording"
 it("does not take a node's name for a forbidden remedy", () => {
   const clusters = PROBLEMS.slice(0, 1).map((base) => {
     const problem = { ...base, needs: [], find: () => [{ node: "unseal-1", forbids: { restart: "-" } }] };
-    return { told: tellCluster(judged({}, { problem })), measures: undefined };
+    return { view: buildStatusView(judged({}, { problem })), measures: undefined };
   });
   const { forbidden } = clusterBrief(clusters, { now: NOW, mayRead: true }, { runbook: "own", node: undefined });
   expect(forbidden).toEqual(["restart"]);

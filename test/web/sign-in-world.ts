@@ -12,7 +12,7 @@ import type { LoadedRun } from "../../src/runs/runner/ports.ts";
 import { startSimulatedCluster } from "../../src/sandbox/vault/simulated-cluster.ts";
 import { seeRun, settingsOf } from "../acceptance/night-world.ts";
 import { ACCESS, USERS } from "../support/slack-people.ts";
-import { tellAlert } from "../support/tell-alert.ts";
+import { sendAlert } from "../support/send-alert.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 
 /** One call behind a gate. */
@@ -91,7 +91,7 @@ export async function startSignInWorld(
     secrets: [...Object.values(env), ...cluster.unsealKeys],
     log: () => lines.join(""),
     alert: async (labels: Record<string, string>) =>
-      await tellAlert({ address: app.address, token: SECRETS.WEBHOOK }, "firing", { vault_cluster: "prod", ...labels }),
+      await sendAlert({ address: app.address, token: SECRETS.WEBHOOK }, "firing", { vault_cluster: "prod", ...labels }),
     /** The headers that the proxy adds for a person. */
     as: (person: string) => ({ "X-Person": person, "X-Sealwatch-Proxy-Secret": SECRETS.PROXY }),
     [Symbol.asyncDispose]: async () => await owned.disposeAsync(),

@@ -89,8 +89,8 @@ export function withProblemWords(file: string, problems: readonly Problem[]): st
 }
 
 function ruleWithWords(rule: string, problems: readonly Problem[]): string {
-  const [, told = ""] = /^ +- alert: (\w+)/u.exec(rule) ?? [];
-  const own = problems.filter((problem) => problem.hasOwnRule !== true && isBehind(told, problem));
+  const [, alertName = ""] = /^ +- alert: (\w+)/u.exec(rule) ?? [];
+  const own = problems.filter((problem) => problem.hasOwnRule !== true && isBehind(alertName, problem));
   const labels = rule.includes("max by (vault_cluster, vault_node")
     ? ["vault_cluster", "vault_node"]
     : ["vault_cluster"];
@@ -104,7 +104,7 @@ function ruleWithWords(rule: string, problems: readonly Problem[]): string {
       );
       return `{{ if eq $found.Labels.problem "${problem.name}" }}${words}{{ end }}`;
     });
-    if (!ALERTS_OF_A_SEAL.has(told))
+    if (!ALERTS_OF_A_SEAL.has(alertName))
       return `${mark}{{ with ${query} | query }}{{ $found := first . }}${cases.join("")}{{ else -}}`;
     return `${mark}{{ $all := ${query} | query }}${onPurpose(part)}{{ else if $all }}{{ $found := first $all }}${cases.join("")}{{ else -}}`;
   });

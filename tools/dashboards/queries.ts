@@ -1,6 +1,6 @@
 /*
- * Every replica of sealwatch tells the same of a cluster, so its series are never added up: a query takes the highest,
- * or the lowest where low is bad. Only what a replica counts of its own work is a sum.
+ * Every replica of sealwatch reports the same values for a cluster, so its series are never added up: a query takes the
+ * highest, or the lowest where low is bad. Only what a replica counts of its own work is a sum.
  */
 
 /** Selects the cluster that is chosen on the dashboard. */

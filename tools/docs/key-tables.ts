@@ -93,7 +93,7 @@ function typeOf(field: z.core.$ZodType): string {
   return scalarType(schema);
 }
 
-/** Only the refusal of a duration that is too short tells its minimum. */
+/** Only the refusal of a duration that is too short reveals its minimum. */
 function durationType(field: z.core.$ZodType): string {
   const minimum = /at least \w+/u.exec(refusalOf(field, "1ms") ?? "");
   return minimum === null ? "duration" : `duration, ${minimum[0]}`;

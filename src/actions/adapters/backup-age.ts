@@ -1,7 +1,7 @@
 import type { BackupDestination, BackupListing } from "../../backup/listing.ts";
 import type { VerifiedListing } from "../../backup/verified-listing.ts";
 import { verifyUntil, type Verifier } from "../../backup/verifier.ts";
-import { tellFlaw } from "../../diagnosis/backup-words.ts";
+import { describeFlaw } from "../../diagnosis/backup-words.ts";
 import { cacheAge, type Clock, type Timestamp } from "../../lib/clock.ts";
 import { abortable } from "../../lib/deadline.ts";
 import { formatDuration } from "../../lib/duration.ts";
@@ -79,7 +79,7 @@ function judgeListing(
 function notesOn({ report, ignored, newest, brokenSince: [broken] = [], verification }: VerifiedListing): string[] {
   return [
     report?.trouble?.text ?? ignored?.summary,
-    broken && `${broken.name} ${tellFlaw(broken)}`,
+    broken && `${broken.name} ${describeFlaw(broken)}`,
     verification?.result === "pending" ? `${newest?.name} counts, but is not verified yet` : undefined,
   ].filter((note) => note !== undefined);
 }

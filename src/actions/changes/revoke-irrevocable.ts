@@ -64,7 +64,10 @@ export const revokeIrrevocable = defineAction({
     await orUnknown(context, async () => {
       const active = await readActive(context);
       const counted = await readMount(context, active, mount);
-      return { verdict: counted.irrevocable === 0 ? "done" : "not-done", evidence: `${active.name}: ${told(counted)}` };
+      return {
+        verdict: counted.irrevocable === 0 ? "done" : "not-done",
+        evidence: `${active.name}: ${describeMount(counted)}`,
+      };
     }),
   performWithinMs: PERFORM_MS,
   verifyWithinMs: 10_000,
@@ -76,10 +79,10 @@ async function readMount(context: ActionContext, active: VaultNode, wanted: stri
 
 /** More leases become irrevocable while a backend is broken, so the number is only shown. */
 function leasesFact(mount: CountedMount): Precondition {
-  return { name: "irrevocable", ok: mount.irrevocable > 0, value: mount.accessor, text: told(mount) };
+  return { name: "irrevocable", ok: mount.irrevocable > 0, value: mount.accessor, text: describeMount(mount) };
 }
 
-function told({ name, irrevocable }: CountedMount): string {
+function describeMount({ name, irrevocable }: CountedMount): string {
   return `${name} has ${irrevocable === 0 ? "no" : irrevocable} irrevocable lease${irrevocable > 1 ? "s" : ""}`;
 }
 

@@ -2,7 +2,7 @@ import { z } from "zod";
 import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
 import type { FoundProblem, Judgement } from "../../diagnosis/judge.ts";
 import { PROBLEMS } from "../../diagnosis/problems/index.ts";
-import { problemSentence } from "../../diagnosis/told-cluster.ts";
+import { problemSentence } from "../../diagnosis/status-view.ts";
 import { defineCheck } from "../action.ts";
 import { requiredService } from "../services.ts";
 import { asPrefix, OptionalMount } from "../shared/clients/find-mount.ts";
@@ -44,12 +44,17 @@ export const clusterClientProblems = defineCheck({
     );
     const [first] = found;
     if (first !== undefined) {
-      const told = { problem: first.name, says: problemSentence(first), helps: first.helps, others: found.length - 1 };
+      const details = {
+        problem: first.name,
+        says: problemSentence(first),
+        helps: first.helps,
+        others: found.length - 1,
+      };
       return {
         state: "there" as const,
         mount: wanted || placeOf(first, judgement),
         quota: quotaOf(first, judgement),
-        ...told,
+        ...details,
       };
     }
     const doubt = judgement.unknown.find(({ name, reason }) => OF_CLIENTS.includes(name) && reason !== "not-reported");

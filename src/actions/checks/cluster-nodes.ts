@@ -141,7 +141,7 @@ function namesOf(readings: readonly NodeReading[], state: NodeReading["state"]):
 
 async function readProduct(context: ActionContext): Promise<Product> {
   const { cluster, services } = context;
-  const told = await unlessFailed(context, async () => await cluster.product(nodeRead(context)));
-  if (told !== undefined && told !== "unknown") return told;
+  const reported = await unlessFailed(context, async () => await cluster.product(nodeRead(context)));
+  if (reported !== undefined && reported !== "unknown") return reported;
   return (await services.lastProduct?.(cluster.name)) ?? "unknown";
 }

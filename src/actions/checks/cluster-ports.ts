@@ -65,13 +65,13 @@ export const clusterPorts = defineCheck({
     const open = ports.filter(({ reached }) => reached).map(({ name }) => name);
     const closed = ports.map(({ name }) => name).filter((name) => !open.includes(name));
     const alive = reports.filter(({ leader }) => leader !== undefined).map(({ node }) => node.name);
-    const told = new Set(addresses.map(({ name }) => name));
+    const namesWithAddress = new Set(addresses.map(({ name }) => name));
     return {
       ports,
       reached_names: open,
       unreached_names: closed,
       closed_names: closed.filter((name) => alive.includes(name)),
-      unknown_names: cluster.nodes.map(({ name }) => name).filter((name) => !told.has(name)),
+      unknown_names: cluster.nodes.map(({ name }) => name).filter((name) => !namesWithAddress.has(name)),
     };
   },
 });

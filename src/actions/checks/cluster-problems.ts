@@ -6,7 +6,7 @@ import { objectionsTo } from "../../diagnosis/objections.ts";
 import { ON_PURPOSE, upgradeSentence } from "../../diagnosis/on-purpose.ts";
 import { REMEDIES } from "../../diagnosis/problem.ts";
 import { PROBLEMS } from "../../diagnosis/problems/index.ts";
-import { forbiddenWords, onThisStorage, problemSentence } from "../../diagnosis/told-cluster.ts";
+import { forbiddenWords, onThisStorage, problemSentence } from "../../diagnosis/status-view.ts";
 import { defineCheck } from "../action.ts";
 import { requiredService } from "../services.ts";
 import { inSentences } from "../shared/preconditions.ts";

@@ -30,12 +30,12 @@ export const keyCeremonies = defineCheck({
     const names = (wanted: Answer["is"]): string[] => answers.filter(({ is }) => is === wanted).map(({ name }) => name);
     const migrating = names("migrating");
     const silent = names("silent");
-    const told = [
+    const findings = [
       text,
       ...(migrating.length === 0 ? [] : [`a seal migration is pending on ${migrating.join(", ")}`]),
       ...(silent.length === 0 ? [] : [`whether one is pending on ${silent.join(", ")} is not known: no answer`]),
     ];
-    return { under_way: !ok || migrating.length > 0, summary: told.join("; "), migrating_names: migrating };
+    return { under_way: !ok || migrating.length > 0, summary: findings.join("; "), migrating_names: migrating };
   },
 });
 

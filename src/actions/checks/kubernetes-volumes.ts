@@ -7,7 +7,7 @@ import { unlessFailed } from "../shared/calls.ts";
 import { dataClaimNameOf, KUBERNETES_LIMITS, podNameOf, workloadOf } from "../shared/kubernetes/workload.ts";
 
 /**
- * How full a volume is comes from the kubelet's metrics in Prometheus. The API tells it only through `nodes/proxy`,
+ * How full a volume is comes from the kubelet's metrics in Prometheus. The API exposes it only through `nodes/proxy`,
  * which would also let sealwatch run commands in every pod.
  */
 export const kubernetesVolumes = defineCheck({

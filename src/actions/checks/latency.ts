@@ -232,13 +232,13 @@ function clientsOf({ crowd }: LatencyFacts) {
 }
 
 function machineOf({ host }: LatencyFacts) {
-  const told = (value: number | undefined): number => (value === undefined ? -1 : round(value));
+  const roundOrUnknown = (value: number | undefined): number => (value === undefined ? -1 : round(value));
   return {
-    cpu_percent: told(host?.busyPercent),
-    io_wait_percent: told(host?.ioWaitPercent),
-    memory_left_percent: told(host?.availableMemoryPercent),
+    cpu_percent: roundOrUnknown(host?.busyPercent),
+    io_wait_percent: roundOrUnknown(host?.ioWaitPercent),
+    memory_left_percent: roundOrUnknown(host?.availableMemoryPercent),
     fullest_disk: host?.fullestDisk?.path ?? "",
-    fullest_disk_percent: told(host?.fullestDisk?.usedPercent),
+    fullest_disk_percent: roundOrUnknown(host?.fullestDisk?.usedPercent),
   };
 }
 

@@ -44,14 +44,14 @@ export const leader = defineCheck({
     const [active] = claims;
     if (active?.view.kin === "disputed") throw new FailureError(disputeFailure(context.cluster.name, reports));
     const strangers = reports.filter(isForeign);
-    const told = reports.filter((report) => report.leader !== undefined || claims.includes(report));
+    const responding = reports.filter((report) => report.leader !== undefined || claims.includes(report));
     const stranger = strangers.find(claimsLead);
-    if (active === undefined && stranger !== undefined && told.length > 0)
+    if (active === undefined && stranger !== undefined && responding.length > 0)
       throw strangerLeads(context.cluster.name, stranger);
     const named = reports.map((report) => report.leader?.leaderAddress ?? "").find((address) => address !== "");
     const counts = {
       active_nodes: claims.length,
-      answered: told.length,
+      answered: responding.length,
       stranger_names: strangers.map(({ node }) => node.name),
     };
     if (active === undefined && stranger !== undefined) return { ...nameStranger(stranger), ...counts };

@@ -28,9 +28,9 @@ export const mounts = defineCheck({
         .filter((mount) => mount.running === state && !isCoreMount(mount))
         .map(({ path }) => path)
         .sort();
-    const [failed, untold] = [paths("none"), paths(undefined)];
-    const loaded = all.length - failed.length - untold.length;
-    const unchecked = [...unread, ...untold];
+    const [failed, unknown] = [paths("none"), paths(undefined)];
+    const loaded = all.length - failed.length - unknown.length;
+    const unchecked = [...unread, ...unknown];
     const fine = loaded === 0 ? "sealwatch cannot read the mounts." : `${counted(loaded, "mount")} loaded.`;
     const found = failed.length > 0 ? `${failed.join(", ")} did not load.` : fine;
     return { loaded, failed, unchecked, summary: `${found}${notChecked(unchecked)}` };

@@ -70,8 +70,8 @@ export const prometheusQueryRange = defineCheck({
   read: async (context, { query, window, unit }) => {
     const range = rangeUntil(context.clock.now(), parseDuration(window) ?? MIN_STEP_MS);
     const drawn = await readSeries(context, query, range);
-    const told = drawn.slice(0, MAX_SERIES);
-    const [one = NOTHING] = told;
+    const shown = drawn.slice(0, MAX_SERIES);
+    const [one = NOTHING] = shown;
     const values = drawn.flatMap((each) => each.numbers);
     return {
       found: drawn.length > 0,
@@ -84,7 +84,7 @@ export const prometheusQueryRange = defineCheck({
       to: range.to,
       step: range.stepMs,
       unit,
-      series: withinBudget(told.map(({ numbers: _numbers, ...each }) => each)),
+      series: withinBudget(shown.map(({ numbers: _numbers, ...each }) => each)),
     };
   },
 });

@@ -76,22 +76,24 @@ export const sealMigration = defineCheck({
     const active = await readActiveIfLed(context);
     const raft = active && (await readRaftView(context, active));
     const readings = raft?.readings ?? (await readNodeStates(context));
-    const told = await Promise.all(readings.map(async (reading) => await readSeal(context, reading)));
+    const reported = await Promise.all(readings.map(async (reading) => await readSeal(context, reading)));
     const hindrances =
-      raft === undefined ? ["there is no leader", ...told.flatMap(absence)] : await readHindrances(context, raft, told);
+      raft === undefined
+        ? ["there is no leader", ...reported.flatMap(absence)]
+        : await readHindrances(context, raft, reported);
     const isNew = (seal: SysSealStatus): boolean => unsealsItself(seal) === (to === "auto-unseal");
-    const seals = told.flatMap(({ seal }) => seal ?? []);
+    const seals = reported.flatMap(({ seal }) => seal ?? []);
     const migrated = seals.some((seal) => isNew(seal) && !seal.migration);
-    const nodes = told.map((each) => ({ ...each, stage: stageOf(each, isNew, migrated) }));
-    const untold = nodes.filter(({ isUnsealed, stage }) => isUnsealed && stage === "away");
+    const nodes = reported.map((each) => ({ ...each, stage: stageOf(each, isNew, migrated) }));
+    const unknown = nodes.filter(({ isUnsealed, stage }) => isUnsealed && stage === "away");
     const asked = nodes.find(({ name }) => name === node);
     return {
       migrated,
       ...describeStages(nodes, active?.name),
       ...describeSeals(seals),
-      ...describeCluster(raft, [...hindrances, ...untold.map(({ name }) => `${name} ${STAGE_WORDS.away}`)]),
-      lost_names: told.filter(({ name, isUnsealed }) => name !== node && !isUnsealed).map(({ name }) => name),
-      failed_names: told.filter(({ hasFailed }) => hasFailed).map(({ name }) => name),
+      ...describeCluster(raft, [...hindrances, ...unknown.map(({ name }) => `${name} ${STAGE_WORDS.away}`)]),
+      lost_names: reported.filter(({ name, isUnsealed }) => name !== node && !isUnsealed).map(({ name }) => name),
+      failed_names: reported.filter(({ hasFailed }) => hasFailed).map(({ name }) => name),
       single: readings.length === 1,
       stage: asked?.stage ?? ("" as const),
       address,
@@ -101,7 +103,7 @@ export const sealMigration = defineCheck({
   },
 });
 
-type ToldSeal = {
+type ReportedSeal = {
   readonly name: string;
   readonly reading: NodeReading;
   readonly isUnsealed: boolean;
@@ -112,7 +114,7 @@ type ToldSeal = {
 };
 
 /** A node without data, or of another cluster, is not asked: its seal says nothing about this cluster's storage. */
-async function readSeal(context: ActionContext, reading: NodeReading): Promise<ToldSeal> {
+async function readSeal(context: ActionContext, reading: NodeReading): Promise<ReportedSeal> {
   const { node, state } = reading;
   const known = { name: node.name, reading, isUnsealed: state === "unsealed" };
   const view = await completeView(context, reading);
@@ -126,9 +128,9 @@ function unsealsItself({ recoverySeal, type }: SysSealStatus): boolean {
   return recoverySeal || type !== "shamir";
 }
 
-function stageOf(told: ToldSeal, isNew: (seal: SysSealStatus) => boolean, migrated: boolean): Stage {
-  const { seal } = told;
-  if (told.differsFromStorage === true) return migrated ? "old" : "prepared";
+function stageOf(reported: ReportedSeal, isNew: (seal: SysSealStatus) => boolean, migrated: boolean): Stage {
+  const { seal } = reported;
+  if (reported.differsFromStorage === true) return migrated ? "old" : "prepared";
   if (seal === undefined) return "away";
   if (!isNew(seal)) return seal.sealed ? "sealed-old" : "old";
   if (seal.migration) return seal.sealed ? "waiting" : "prepared";
@@ -165,7 +167,7 @@ function describeCluster(raft: RaftView | undefined, hindrances: readonly string
   };
 }
 
-function absence({ name, reading, isUnsealed, hasFailed }: ToldSeal): readonly string[] {
+function absence({ name, reading, isUnsealed, hasFailed }: ReportedSeal): readonly string[] {
   if (hasFailed === true) return [`${name} has sealed itself`];
   return isUnsealed ? [] : [`${name} is ${reading.state}`];
 }
@@ -173,13 +175,13 @@ function absence({ name, reading, isUnsealed, hasFailed }: ToldSeal): readonly s
 async function readHindrances(
   context: ActionContext,
   raft: RaftView,
-  told: readonly ToldSeal[],
+  reported: readonly ReportedSeal[],
 ): Promise<readonly string[]> {
   if (raft.topology.ha !== "raft") return ["the storage is not raft, so sealwatch can take no snapshot of it"];
   // Read the leader's index first, so that the others have had the chance to apply it.
   const { raftCommittedIndex: committed = 0 } = await raft.active.leader(nodeRead(context));
   const ofNodes = await Promise.all(
-    told.map(async (each) =>
+    reported.map(async (each) =>
       each.isUnsealed ? await readMemberHindrance(context, raft, each.reading.node, committed) : absence(each),
     ),
   );

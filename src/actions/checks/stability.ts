@@ -60,16 +60,16 @@ export const stability = defineCheck({
     const last = looks.at(-1)?.reports ?? [];
     const leads = looks.map(({ reports }) => leadOf(reports));
     const leader = leads.at(-1)?.name ?? "";
-    const told = last.filter((report) => report.leader !== undefined);
+    const responding = last.filter((report) => report.leader !== undefined);
     return {
       ...judgeLeads(leads),
       known: leader !== "",
       leader,
       leads_seconds: leadsSeconds(last, leader),
       most_active: Math.max(...looks.map(({ reports }) => claims(reports).length)),
-      answering_names: told.map(({ node }) => node.name),
-      disagreeing_names: told.filter((report) => namedBy(report, last) !== leader).map(({ node }) => node.name),
-      ...judgeIndexes(told),
+      answering_names: responding.map(({ node }) => node.name),
+      disagreeing_names: responding.filter((report) => namedBy(report, last) !== leader).map(({ node }) => node.name),
+      ...judgeIndexes(responding),
       words: last.map((report) => describeReport(report, last)),
     };
   },
@@ -144,8 +144,8 @@ function leadsSeconds(reports: readonly SeenNode[], leader: string): number {
   return Math.max(0, Math.floor(report.health.serverTimeSeconds - Time.parse(since) / 1000));
 }
 
-function judgeIndexes(told: readonly SeenNode[]) {
-  const known = told.flatMap(({ node, leader: said }) =>
+function judgeIndexes(responding: readonly SeenNode[]) {
+  const known = responding.flatMap(({ node, leader: said }) =>
     said?.raftAppliedIndex === undefined ? [] : [{ name: node.name, index: said.raftAppliedIndex }],
   );
   const newest = Math.max(0, ...known.map(({ index }) => index));

@@ -70,12 +70,12 @@ export const survivors = defineCheck({
       judgement?.topology.nonMembers.includes(name) !== true;
     const states = readings.filter(({ node }) => isMember(node));
     const views = reports.map(({ view }) => view).filter(isMember);
-    const [told] = await Promise.all([
+    const [reported] = await Promise.all([
       readMembersOfStandbys(context, views, nodeRead(context)),
       throwIfNotLost(context, states, judgement),
     ]);
-    const last = told === undefined ? judgement?.members : undefined;
-    const members = told ?? last?.value ?? [];
+    const last = reported === undefined ? judgement?.members : undefined;
+    const members = reported ?? last?.value ?? [];
     const alive = states.filter(({ state }) => state === "unsealed" || state === "sealed").map(({ node }) => node.name);
     const indexes = alive.map((name) => ({
       name,

@@ -53,29 +53,33 @@ export const versions = defineCheck({
   policy: [],
   read: async (context, { target: text, releases = "" }) => {
     const readings = await readNodeStates(context);
-    const told = readings.flatMap(({ node, health }) => toTold(node.name, health?.version ?? ""));
-    const unknown = readings.map(({ node }) => node.name).filter((name) => told.every((each) => each.name !== name));
+    const reported = readings.flatMap(({ node, health }) => toNodeVersions(node.name, health?.version ?? ""));
+    const unknown = readings
+      .map(({ node }) => node.name)
+      .filter((name) => reported.every((each) => each.name !== name));
     const target = text === undefined ? undefined : parseVersion(text);
     return {
-      nodes: told.map(({ name, text: version }) => ({ name, version })),
+      nodes: reported.map(({ name, text: version }) => ({ name, version })),
       unknown_names: unknown,
-      ...span(told),
-      edition_skew: new Set([...told.map(({ version }) => version.enterprise), ...editionOf(target)]).size > 1,
-      ...judge(target, told, unknown.length === 0),
-      crossed: releases.split(" ").filter((release) => isCrossed(release, target, unknown.length === 0 ? told : [])),
+      ...span(reported),
+      edition_skew: new Set([...reported.map(({ version }) => version.enterprise), ...editionOf(target)]).size > 1,
+      ...judge(target, reported, unknown.length === 0),
+      crossed: releases
+        .split(" ")
+        .filter((release) => isCrossed(release, target, unknown.length === 0 ? reported : [])),
     };
   },
 });
 
-type Told = { readonly name: string; readonly text: string; readonly version: Version };
+type NodeVersion = { readonly name: string; readonly text: string; readonly version: Version };
 
-function toTold(name: string, text: string): Told[] {
+function toNodeVersions(name: string, text: string): NodeVersion[] {
   const version = parseVersion(text);
   return version === undefined ? [] : [{ name, text, version }];
 }
 
-function span(told: readonly Told[]) {
-  const byAge = told.toSorted((left, right) => compareVersions(left.version, right.version));
+function span(reported: readonly NodeVersion[]) {
+  const byAge = reported.toSorted((left, right) => compareVersions(left.version, right.version));
   const [oldest, newest] = [byAge[0], byAge.at(-1)];
   if (oldest === undefined || newest === undefined) return { oldest: "", newest: "", skew: false };
   const skew = compareVersions(oldest.version, newest.version) !== 0;
@@ -83,7 +87,7 @@ function span(told: readonly Told[]) {
 }
 
 /** A pre-release has the changes of its release. */
-function isCrossed(text: string, target: Version | undefined, from: readonly Told[]): boolean {
+function isCrossed(text: string, target: Version | undefined, from: readonly NodeVersion[]): boolean {
   const [release, to] = [parseVersion(text), parseVersion(target?.numbers.join(".") ?? "")];
   if (release === undefined || to === undefined || compareVersions(release, to) > 0) return false;
   return from.length === 0 || from.some(({ version }) => compareVersions(version, release) < 0);
@@ -93,9 +97,9 @@ function editionOf(version: Version | undefined): readonly boolean[] {
   return version === undefined ? [] : [version.enterprise];
 }
 
-function judge(target: Version | undefined, told: readonly Told[], complete: boolean) {
+function judge(target: Version | undefined, reported: readonly NodeVersion[], complete: boolean) {
   if (target === undefined) return { target_newer: false, target_older: false, target_names: [] };
-  const ages = told.map(({ name, version }) => ({ name, age: compareVersions(target, version) }));
+  const ages = reported.map(({ name, version }) => ({ name, age: compareVersions(target, version) }));
   return {
     target_newer: complete && ages.length > 0 && ages.every(({ age }) => age > 0),
     target_older: ages.some(({ age }) => age < 0),

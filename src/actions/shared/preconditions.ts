@@ -101,9 +101,9 @@ export async function readPermittedPrecondition(
 export async function readPermittedIfAnswered(
   ...given: Parameters<typeof readPermittedPrecondition>
 ): Promise<Precondition> {
-  const told = await unlessFailed(given[0], async () => await readPermittedPrecondition(...given), ["timeout"]);
+  const result = await unlessFailed(given[0], async () => await readPermittedPrecondition(...given), ["timeout"]);
   return (
-    told ??
+    result ??
     permittedFact(
       true,
       "unchecked",

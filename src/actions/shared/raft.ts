@@ -59,12 +59,12 @@ export type RaftView = {
  * node.
  */
 export async function readRaftView(context: ActionContext, active: VaultNode): Promise<RaftView> {
-  const [told, autopilot, readings] = await Promise.all([
+  const [reported, autopilot, readings] = await Promise.all([
     orWithoutRaft(context, active, async () => await active.raftConfiguration(nodeRead(context))),
     orWithoutRaft(context, active, async () => await active.autopilotState(nodeRead(context))),
     readNodeStates(context),
   ]);
-  if (told === undefined || autopilot === undefined) {
+  if (reported === undefined || autopilot === undefined) {
     const topology = await topologyFrom(context, readings, {
       storage: await readStorage(context, readings),
       members: [],
@@ -72,7 +72,7 @@ export async function readRaftView(context: ActionContext, active: VaultNode): P
     });
     return { topology, active, members: [], readings, unmatched: [], memberOf: () => undefined };
   }
-  const { servers } = told;
+  const { servers } = reported;
   const find = (node: VaultNode): RaftServer | undefined => findMember(context, { active, servers }, node);
   const listed = toMembers(context, servers, autopilot);
   const topology = await topologyFrom(context, readings, { storage: "raft", members: listed, isCurrent: true });

@@ -64,7 +64,7 @@ async function cannotElect(context: ActionContext): Promise<boolean> {
   );
 }
 
-/** A node that is taking over may not tell its cluster yet. It is neither sealed nor taken for another cluster's. */
-function isIdentified(told: string | undefined, ours: string | undefined): boolean {
-  return ours === undefined || (told ?? "") !== "";
+/** A node that is taking over may not report its cluster yet. It is neither sealed nor taken for another cluster's. */
+function isIdentified(reported: string | undefined, ours: string | undefined): boolean {
+  return ours === undefined || (reported ?? "") !== "";
 }

@@ -18,8 +18,8 @@ export async function readTopology(context: ActionContext, readings: readonly No
     return await topologyFrom(context, readings, { storage, members: current, isCurrent: true });
   const last = await services.lastLayout?.(cluster.name);
   const views = readings.map(({ view }) => view);
-  const told = storage === "raft" ? await readMembersOfStandbys(context, views, unauditedRead(context)) : undefined;
-  const members = told ?? last?.layout?.value.members ?? last?.members?.value;
+  const reported = storage === "raft" ? await readMembersOfStandbys(context, views, unauditedRead(context)) : undefined;
+  const members = reported ?? last?.layout?.value.members ?? last?.members?.value;
   return await topologyFrom(context, readings, { storage, members, isCurrent: false });
 }
 
@@ -30,8 +30,8 @@ export async function readStorage(
 ): Promise<string | undefined> {
   const ask = async (...states: readonly NodeReading["state"][]): Promise<string | undefined> => {
     const node = readings.find(({ state }) => states.includes(state))?.node;
-    const told = await unlessFailed(context, async () => await node?.sealStatus(unauditedRead(context)));
-    return told?.storageType === "" ? undefined : told?.storageType;
+    const reported = await unlessFailed(context, async () => await node?.sealStatus(unauditedRead(context)));
+    return reported?.storageType === "" ? undefined : reported?.storageType;
   };
   return (
     (await ask("unsealed", "sealed")) ??

@@ -25,7 +25,7 @@ export type GroupSilences = {
   readonly isUnconfirmed?: boolean | undefined;
 };
 
-/** What the channel is told: a silence was made in Slack, or this person removed one. */
+/** A notice for the channel: a silence was made in Slack, or this person removed one. */
 export type SilenceNotice = { readonly silence: Silence; readonly removedBy?: string | undefined };
 
 /** The key of an alert group's silences in the store. NEVER change it: stored records have it. */
@@ -41,7 +41,7 @@ export function readNotice(record: string): SilenceNotice {
   return JSON.parse(record) as SilenceNotice;
 }
 
-/** `createdBy` of a silence. The member id tells two people of one name apart. */
+/** `createdBy` of a silence. The member id distinguishes people with the same name. */
 export function writeAuthor(name: string, slackId: string): string {
   return `${name} (Slack ${slackId}, via sealwatch)`;
 }
@@ -50,7 +50,7 @@ export function writeTerminalAuthor(name: string): string {
   return `${name} (terminal, via sealwatch)`;
 }
 
-/** `isOurs`: a person made it through sealwatch, so the channel is told. */
+/** `isOurs`: a person made it through sealwatch, so the channel is notified. */
 export function readAuthor({ createdBy }: Silence): { readonly name: string; readonly isOurs: boolean } {
   const name = createdBy.replace(/ \((?:Slack \w+|terminal), via sealwatch\)$/u, "");
   return { name, isOurs: name !== createdBy };

@@ -129,7 +129,7 @@ function isOverdue({ recent }: BackupListing, now: Timestamp): boolean {
   return usual === undefined || now - (recent[0]?.modifiedMs ?? 0) > OVERDUE_GAPS * usual;
 }
 
-/** Tells whether the keys came in ascending order, and the backups among them from old to new. */
+/** Tracks whether the keys came in ascending order, and the backups among them from old to new. */
 function watchOrder() {
   let [key, time, holds] = ["", -Infinity, true];
   return {

@@ -146,7 +146,7 @@ async function abortUploads(
   }
 }
 
-/** SeaweedFS does not tell when an upload began. One without parts has no known age, and takes no room. */
+/** SeaweedFS does not report when an upload began. One without parts has no known age, and takes no room. */
 async function timeOfFirstPart({ sdk, client, Bucket, sending }: S3Session, Key: string, UploadId: string | undefined) {
   const listed = await client.send(new sdk.ListPartsCommand({ Bucket, Key, UploadId }), sending).catch(ignoreMissing);
   return listed?.Parts?.[0]?.LastModified;

@@ -13,8 +13,8 @@ type SnapshotAuto = {
 };
 
 /**
- * Vault Enterprise's automated snapshots. Vault tells only of its last attempt, so when that has failed, the last
- * success is the one that this place saw before.
+ * Vault Enterprise's automated snapshots. Vault reports only its last attempt, so when that has failed, the last
+ * success is the one that this destination saw before.
  */
 export function createSnapshotAutoPlace(name: string, auto: SnapshotAuto): BackupPlace {
   let seenSuccess: number | undefined;

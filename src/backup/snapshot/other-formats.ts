@@ -1,6 +1,6 @@
 import { NotWhole } from "./not-whole.ts";
 
-/** Enough for the line feeds that tell a transfer in text mode: one of 256 packed bytes is one. */
+/** Enough for the line feeds that reveal a transfer in text mode: one of 256 packed bytes is one. */
 export const START_BYTES = 16 * 1024;
 
 const AS_BINARY = "it cannot be repaired: save and copy snapshots as binary files, without PowerShell's > or text mode";

@@ -9,7 +9,7 @@ import { BLOCK, isHeader, tarMembers } from "./tar.ts";
 
 export type Packing = "gzip" | "zstd" | "tar";
 
-/** Enough to tell a packing, and too little to unpack to more than 1 MiB. */
+/** Enough to detect the format, and too little to unpack to more than 1 MiB. */
 const START_BYTES = 1024;
 
 /** Such as a `.snap.zst` in a `.tar.gz`, and one more. */
@@ -22,7 +22,7 @@ const SNAPSHOT_NAME = /(?:^|\/)(?![.]_)[^/]*[.]snap(?:shot)?(?:[.](?:tar|t?gz|t?
 // oxlint-disable-next-line no-control-regex -- the end of a name
 const PART_NAME = /^(?:[.]\/)?(?:PaxHeaders[.]\d+\/)?(?:meta[.]json|state[.]bin)\0/u;
 
-/** Tells by the first bytes what is around a snapshot, or around anything else. Undefined for a snapshot itself. */
+/** Detects from the first bytes what is around a snapshot, or around anything else. Undefined for a snapshot itself. */
 export function packingOf(start: Buffer): Packing | undefined {
   if (isZstd(start)) return "zstd";
   if (isOuterTar(start)) return "tar";

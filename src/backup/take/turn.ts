@@ -114,7 +114,7 @@ async function settle(turn: Work, key: string, found: Survey): Promise<void> {
   const { ledger, keep, mayRemove, logger } = turn;
   const fresh = found.snapshots.find(({ name }) => name === key);
   if (fresh === undefined) {
-    // Another job may move new files away at once, or the cluster has only just told its id.
+    // Another job may move new files away at once, or the cluster has only just reported its id.
     return logger.warn("the new snapshot is not listed, so none is removed", { ...factsOf(turn), snapshot: key });
   }
   const condition = await ledger.readBack(fresh, { isNew: true });

@@ -3,12 +3,15 @@ import type { KeyReport } from "../../kms/report.ts";
 import { OWN_VIEW } from "../../lib/key-condition.ts";
 import { ok, warning, type Verdict } from "../verdict.ts";
 import type { ClusterExam } from "./examine.ts";
-import { tellProblems } from "./rule.ts";
+import { reportProblems } from "./rule.ts";
 
 /** The diagnosis judges the keys. This adds whether sealwatch can read and try them from this machine. */
 export function judgeKmsKeys(exam: Pick<ClusterExam, "judgement">, reports: readonly KeyReport[]): readonly Verdict[] {
   const others = reports.filter((report) => report.condition === "enabled" || isUnread(report));
-  const found = tellProblems(exam, "kms-keys").map((verdict) => ({ ...verdict, seen: `${verdict.seen} ${OWN_VIEW}` }));
+  const found = reportProblems(exam, "kms-keys").map((verdict) => ({
+    ...verdict,
+    seen: `${verdict.seen} ${OWN_VIEW}`,
+  }));
   return [...found, ...others.map(judgeAccess)];
 }
 

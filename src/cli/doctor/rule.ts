@@ -3,7 +3,7 @@ import { ON_PURPOSE } from "../../diagnosis/on-purpose.ts";
 import type { DoctorRule } from "../../diagnosis/problem-traits.ts";
 import { PROBLEMS } from "../../diagnosis/problems/index.ts";
 import { prohibitions } from "../../diagnosis/prohibitions.ts";
-import { problemAdvice, problemSentence } from "../../diagnosis/told-cluster.ts";
+import { problemAdvice, problemSentence } from "../../diagnosis/status-view.ts";
 import { problem, splitAdvice, warning, type Verdict } from "../verdict.ts";
 import { failureOf, type ClusterExam } from "./examine.ts";
 
@@ -30,7 +30,7 @@ export function notTried(what: string, { active, judgement }: Pick<ClusterExam, 
  * Reports a rule's problems in the diagnosis's own words. Problems that only follow from another are included, so that
  * every affected node has a line.
  */
-export function tellProblems(
+export function reportProblems(
   { judgement: { problems, consequences } }: Pick<ClusterExam, "judgement">,
   rule: DoctorRule | "problems",
 ): readonly Verdict[] {

@@ -22,7 +22,7 @@ export type Found = Pick<ClusterConfig, "tls" | "namespace"> & {
   readonly size: number | string;
   /** Set if the nodes are named as the official Helm charts name their pods. */
   readonly pods: Pods | undefined;
-  /** Vault's standbys do not tell, nor does a node to a token that may not read `sys/metrics`. */
+  /** Vault's standbys do not report it, nor does a node to a token that may not read `sys/metrics`. */
   readonly telemetry: "on" | "off" | "unknown";
 };
 

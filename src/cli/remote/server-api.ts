@@ -71,12 +71,16 @@ function read({ statusCode, text }: WireResponse, server: string, isChange: bool
   if (statusCode === 204) return undefined;
   const json = parseJson(text);
   if ((statusCode === 200 || statusCode === 409) && json !== undefined) return json;
-  const { error: told, code } = Refusal.safeParse(json).data ?? {};
+  const { error: serverMessage, code } = Refusal.safeParse(json).data ?? {};
   if (code === "no-such-run") return undefined;
   if (statusCode >= 500)
-    throw failure(server, "server-error", `${told ?? `it answers HTTP ${statusCode}`}${isChange ? UNCLEAR : ""}`);
+    throw failure(
+      server,
+      "server-error",
+      `${serverMessage ?? `it answers HTTP ${statusCode}`}${isChange ? UNCLEAR : ""}`,
+    );
   const other = `its answer (HTTP ${statusCode}) is not sealwatch's; check the address, and that a proxy lets /api pass without its own sign-in`;
-  throw failure(server, told === undefined ? "invalid-answer" : "denied", told ?? other);
+  throw failure(server, serverMessage === undefined ? "invalid-answer" : "denied", serverMessage ?? other);
 }
 
 function failure(server: string, reason: FailureReason, why: string): FailureError {

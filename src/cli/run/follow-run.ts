@@ -90,8 +90,8 @@ async function ask({ run }: LoadedRun, { io, runs, who }: FollowOptions, signal:
   const asked: Asked = { io, signal, runId: run.id, step, who, choices, isUnknown, expected: expectedAnswer(view) };
   const request = await requestFor(answer.trim(), run, asked);
   if (request === undefined) return;
-  const told = await runs.ask("step" in request ? { ...request, ...stepTarget(run, request.step) } : request);
-  if (!told.ok) io.err(`  ${told.why}`);
+  const result = await runs.ask("step" in request ? { ...request, ...stepTarget(run, request.step) } : request);
+  if (!result.ok) io.err(`  ${result.why}`);
 }
 
 type Asked = {

@@ -34,7 +34,7 @@ const SHORT_HASH = 12;
 /** With `details`, every step is printed, and the help for the current one. */
 type Look = Pick<Surroundings, "blocker"> & { readonly details?: boolean | undefined };
 
-/** `isState`: the lines tell how things are now, and not what has happened. */
+/** `isState`: the lines describe the current state, not a past event. */
 type RenderedLine = RunLine & { readonly isState?: true };
 
 /** Renders the run so far. Steps whose key is in `printed` are skipped, because a run may have a thousand. */

@@ -21,7 +21,7 @@ export type RunAccess = {
   readonly runs: Pick<RunService, "get" | "summaries" | "start" | "ask" | "subscribe">;
   /** The user with their current role. Throws `FailureError` if their token is not valid. */
   readonly who: () => Promise<Actor>;
-  /** Undefined if the server does not tell, as older ones do not. */
+  /** Undefined if the server is too old to provide it. */
   readonly offer: () => Promise<Offer | undefined>;
   /** Lets this process carry runs, unless the server does. */
   readonly begin: () => Promise<void>;

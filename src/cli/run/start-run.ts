@@ -134,7 +134,7 @@ export function planOf(run: OpenRun | FinishedRun, events: readonly RunEvent[]):
 }
 
 export function planLines({ plans, unplanned, stop }: DryRunPlan): readonly string[] {
-  const told = [
+  const lines = [
     ...(plans.length === 0
       ? []
       : [`PLAN: ${plans.length === 1 ? "1 call" : `${plans.length} calls`} as things are now`]),
@@ -143,7 +143,7 @@ export function planLines({ plans, unplanned, stop }: DryRunPlan): readonly stri
     ...unplanned.map(({ step, why }) => `  ${step}: ${why}`),
     ...(stop === undefined ? [] : [`PLAN: ${stop.text}`]),
   ];
-  return told.length === 0 ? ["PLAN: nothing would be changed"] : told;
+  return lines.length === 0 ? ["PLAN: nothing would be changed"] : lines;
 }
 
 function calls(run: OpenRun | FinishedRun, step: Step): boolean {

@@ -193,15 +193,15 @@ export async function writeList(io: Io, signal: AbortSignal, listing: Listing): 
   const wanted = sought.map(({ accessor }) => accessor);
   const { device, resolved, children, doubts } = await withActiveNode(cluster, signal, async (node) => {
     const asked = { node, device: listing.device, signal, wanted, mostTokens, onProgress: progress.hashing };
-    const told = await resolveWithAnyDevice(asked);
+    const resolution = await resolveWithAnyDevice(asked);
     // Child tokens are left out only if the list is too long. Otherwise each is listed, so that its revocation is
     // verified.
-    const isLong = told.living.size > MOST_REVOKED;
+    const isLong = resolution.living.size > MOST_REVOKED;
     return {
-      device: told.device,
-      resolved: told,
-      doubts: await checkSalt(asked, told, name),
-      children: isLong ? await findChildren(asked, found.actors, told) : new Set<string>(),
+      device: resolution.device,
+      resolved: resolution,
+      doubts: await checkSalt(asked, resolution, name),
+      children: isLong ? await findChildren(asked, found.actors, resolution) : new Set<string>(),
     };
   });
   const actors = found.actors.filter(({ accessor }) => !children.has(accessor));
@@ -263,11 +263,11 @@ export type Progress = {
 
 /** Reports progress on stderr at most every two seconds, so a quick search prints none. */
 export function createProgress(io: Pick<Io, "err">, clock: Clock): Progress {
-  let told: Timestamp = clock.now();
+  let reportedAt: Timestamp = clock.now();
   const throttled = (text: () => string): void => {
     const now = clock.now();
-    if (now - told < PROGRESS_EVERY_MS) return;
-    told = now;
+    if (now - reportedAt < PROGRESS_EVERY_MS) return;
+    reportedAt = now;
     io.err(`sealwatch audit-log search: ${text()}`);
   };
   return {

@@ -38,10 +38,10 @@ export async function doctorHardening(cli: Cli, settings: ConfigSettings, flags:
   const wanted = chosen.map((config) =>
     file === undefined ? config : { ...config, token: { file }, auth: undefined },
   );
-  const tell = (message: string, facts?: LogFacts): void =>
+  const printLog = (message: string, facts?: LogFacts): void =>
     io.err(`${String(facts?.["cluster"] ?? "sealwatch")}: ${message}: ${String(facts?.["why"] ?? "")}`);
   const { identityMemory, recalled } = peekClusters({ store: settings.config.store, clusters: wanted }, env);
-  const logger = { ...silentLogger, warn: tell, error: tell };
+  const logger = { ...silentLogger, warn: printLog, error: printLog };
   const clusters = openClusters(wanted, { env, identityMemory, login: loginDependencies(env, silentLogger), logger });
   try {
     await recalled;

@@ -42,7 +42,7 @@ export async function doctor(io: Io, settings: Settings, options: DoctorOptions)
     io.err(`sealwatch doctor: ${whyNoCluster(settings, cluster ?? "")}`);
     return EXIT.badInput;
   }
-  const tell = (message: string, facts?: LogFacts): void =>
+  const printLog = (message: string, facts?: LogFacts): void =>
     io.err(`${String(facts?.["cluster"] ?? "sealwatch")}: ${message}: ${String(facts?.["why"] ?? "")}`);
   // Loading Bolt blocks the process, which must not count against a server's time.
   if (settings.config.slack !== undefined) await import("../../slack/setup/examine-slack.ts");
@@ -55,13 +55,13 @@ export async function doctor(io: Io, settings: Settings, options: DoctorOptions)
     identityMemory,
     // A failed login shows up as a finding. A failed discovery shows up only in the log, so that is printed.
     login: loginDependencies(env, silentLogger),
-    logger: { ...silentLogger, warn: tell, error: tell },
+    logger: { ...silentLogger, warn: printLog, error: printLog },
   });
   try {
     const chain = judgeChain(settings.config, {
       env,
       clusters: wanted.map(({ name }) => name),
-      testAlert: signal && { signal, tell: io.err },
+      testAlert: signal && { signal, report: io.err },
     });
     await clusters.discover();
     const judge = async (config: ClusterConfig): Promise<readonly ReportRow[]> => {

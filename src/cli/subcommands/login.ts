@@ -42,7 +42,7 @@ export async function login({ io, env, signal }: Cli, options: LoginOptions): Pr
   return EXIT.fine;
 }
 
-/** The file is removed even if the server cannot be told. */
+/** The file is removed even if the server cannot be notified. */
 export async function logout({ io, env }: Cli, options: LoginOptions): Promise<number> {
   const server = serverUrl(options.server);
   const saved = savedSignIn(server, env);

@@ -7,7 +7,7 @@ import { allMetrics } from "../../app/metric-sections.ts";
 import { systemClock, systemTimers } from "../../app/system.ts";
 import { serveOnStdio } from "../../assistant/server.ts";
 import type { Reach } from "../../assistant/tool.ts";
-import { tellCluster } from "../../diagnosis/told-cluster.ts";
+import { buildStatusView } from "../../diagnosis/status-view.ts";
 import { onceItWorks } from "../../lib/cache.ts";
 import { createClusterReader } from "../../web/cluster-reader.ts";
 import { EXIT } from "../io.ts";
@@ -40,7 +40,7 @@ export async function mcp(terminal: RunTerminal): Promise<number> {
       summaries: registryFor(config.calls),
       files: { broken: () => broken, isLoaded: () => true },
       clusters: () => [...clusters.values()],
-      look: createClusterReader(async (cluster) => tellCluster(await look(cluster, { signal })), systemClock),
+      look: createClusterReader(async (cluster) => buildStatusView(await look(cluster, { signal })), systemClock),
       alerts: config.alertmanager && (async () => await readFiringAlerts(store, runbooks)),
       metrics: allMetrics,
       publicUrl: config.externalUrl?.replace(/\/+$/u, ""),

@@ -16,7 +16,7 @@ import { withCalls, withSettings, type Env } from "../settings.ts";
 export type ShowOptions = { readonly config?: string; readonly full: boolean; readonly json: boolean };
 
 /**
- * Tells the flow of a runbook. A file is loaded as the linter loads it, and an id as the server does. Exit code 2 if
+ * Prints the flow of a runbook. A file is loaded as the linter loads it, and an id as the server does. Exit code 2 if
  * the runbook is missing or has mistakes.
  */
 export async function runbookShow(io: Io, env: Env, name: string, options: ShowOptions): Promise<number> {

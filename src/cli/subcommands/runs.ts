@@ -11,9 +11,9 @@ export async function listRuns(
   { json, limit }: { readonly json: boolean; readonly limit: number },
 ): Promise<number> {
   return await withRuns(terminal, async ({ runs }) => {
-    if (json) terminal.io.out(JSON.stringify(await tellEach(asJson, runs, { io: terminal.io, limit }), undefined, 2));
+    if (json) terminal.io.out(JSON.stringify(await mapRuns(asJson, runs, { io: terminal.io, limit }), undefined, 2));
     else {
-      const rows = await tellEach(asRow, runs, { io: terminal.io, limit });
+      const rows = await mapRuns(asRow, runs, { io: terminal.io, limit });
       const lines = rows.length === 0 ? ["no runs"] : table([HEADINGS, ...rows]);
       for (const line of lines) terminal.io.out(line);
     }
@@ -24,13 +24,13 @@ export async function listRuns(
 /** At most this many runs are loaded at once, because each holds its whole timeline in memory. */
 const AT_ONCE = 50;
 
-/** Maps each run with `tell`, newest first, and keeps only the result. An unreadable run is reported and skipped. */
-async function tellEach<T>(
-  tell: (run: LoadedRun) => T,
+/** Maps each run with `transform`, newest first, and keeps only the result. An unreadable run is reported and skipped. */
+async function mapRuns<T>(
+  transform: (run: LoadedRun) => T,
   runs: Pick<RunService, "get" | "summaries">,
   { io, limit }: { readonly io: Io; readonly limit: number },
 ): Promise<readonly T[]> {
-  const told: T[] = [];
+  const results: T[] = [];
   const load = async ({ id }: ListedRun): Promise<LoadedRun | undefined> => {
     try {
       return await runs.get(id);
@@ -42,9 +42,9 @@ async function tellEach<T>(
   const listed = await runs.summaries({ limit });
   for (let from = 0; from < listed.length; from += AT_ONCE) {
     const loaded = await Promise.all(listed.slice(from, from + AT_ONCE).map(load));
-    told.push(...loaded.filter((run) => run !== undefined).map(tell));
+    results.push(...loaded.filter((run) => run !== undefined).map(transform));
   }
-  return told;
+  return results;
 }
 
 const HEADINGS = ["RUN", "RUNBOOK", "CLUSTER", "STATE", "STARTED", "BY", ""];

@@ -69,7 +69,7 @@ export async function addSilence(terminal: RunTerminal, cluster: string, flags: 
         io.err(`sealwatch: ${what}: ${created.why}`);
         return EXIT.failed;
       }
-      return told(
+      return printResult(
         io,
         json,
         { id: created.id, matchers, endsAt },
@@ -103,7 +103,7 @@ export async function removeSilence(terminal: RunTerminal, id: string, json: boo
       const why = "no silence of our clusters has this id; `sealwatch silence list` shows them";
       if (silence === undefined) return refused(terminal.io, { why, code: "inputs" }, json);
       await alertmanager.expire(id);
-      return told(terminal.io, json, { id }, `removed the silence of ${matcherWords(silence.matchers)}`);
+      return printResult(terminal.io, json, { id }, `removed the silence of ${matcherWords(silence.matchers)}`);
     },
   );
 }
@@ -143,7 +143,7 @@ function matcherWords(matchers: readonly Matcher[]): string {
   return matchers.map(({ name, operator, value }) => `${name}${operator}${JSON.stringify(value)}`).join(" ");
 }
 
-function told(io: Io, json: boolean, facts: object, line: string): number {
+function printResult(io: Io, json: boolean, facts: object, line: string): number {
   io.out(json ? JSON.stringify({ ok: true, ...facts }) : line);
   return EXIT.fine;
 }

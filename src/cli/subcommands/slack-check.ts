@@ -4,7 +4,7 @@ import type { SecretSource } from "../../config/sections/values.ts";
 import type { Failure } from "../../lib/failure.ts";
 import { readSecret } from "../../lib/files/read-secret.ts";
 import type { SlackAccount } from "../../people/access/sources.ts";
-import type { Answered, SlackExam, TokenHolder, Told } from "../../slack/setup/examine-slack.ts";
+import type { Answered, SlackExam, TokenHolder, DirectoryResult } from "../../slack/setup/examine-slack.ts";
 import { requestUrl } from "../../slack/setup/manifest.ts";
 import {
   channelsOf,
@@ -256,7 +256,7 @@ export function judgeUserGroups(config: Configured, { userGroups }: SlackExam): 
   );
 }
 
-function judgeGroup(group: string, answer: Told<number> | undefined): Verdict {
+function judgeGroup(group: string, answer: DirectoryResult<number> | undefined): Verdict {
   if (answer === undefined) return problem(`${group}: not checked`, "correct the bot token first");
   if ("failure" in answer)
     return problem(`${group}: ${answer.failure.message}`, "until it can be read, this group grants no role");
@@ -270,7 +270,7 @@ export function judgePeople(config: Configured, { bot, people }: SlackExam): rea
 }
 
 /** Users choose their own names, so the id is printed too. */
-function judgePerson(id: string, answer: Told<SlackAccount> | undefined, lacksScope: boolean): Verdict {
+function judgePerson(id: string, answer: DirectoryResult<SlackAccount> | undefined, lacksScope: boolean): Verdict {
   if (answer === undefined) return problem(`${id}: not checked`, "correct the bot token first");
   if ("failure" in answer) return unread(id, answer.failure, lacksScope);
   const { kind, name } = answer.value;

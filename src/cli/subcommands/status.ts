@@ -7,11 +7,11 @@ import type { FoundProblem, Judgement } from "../../diagnosis/judge.ts";
 import type { Silence } from "../../diagnosis/picture.ts";
 import {
   problemSentence,
-  tellCluster,
-  type ToldCluster,
-  type ToldNode,
-  type ToldProblem,
-} from "../../diagnosis/told-cluster.ts";
+  buildStatusView,
+  type ClusterStatusView,
+  type NodeStatusView,
+  type ProblemView,
+} from "../../diagnosis/status-view.ts";
 import { wait } from "../../lib/clock.ts";
 import { silentLogger } from "../../lib/logger.ts";
 import { leftOutClusters, whyNoCluster } from "../choose-cluster.ts";
@@ -46,10 +46,10 @@ export async function status(io: Io, settings: ConfigSettings, options: StatusOp
     for (const line of json ? [JSON.stringify(reportsOf(judged), undefined, 2)] : linesOf(judged, io)) io.out(line);
     return judged;
   });
-  return isWhole && last.every(({ told }) => told.serves) ? EXIT.fine : EXIT.failed;
+  return isWhole && last.every(({ view }) => view.serves) ? EXIT.fine : EXIT.failed;
 }
 
-type Judged = readonly { readonly judgement: Judgement; readonly told: ToldCluster }[];
+type Judged = readonly { readonly judgement: Judgement; readonly view: ClusterStatusView }[];
 
 async function withClusters(
   config: ConfigSettings["config"],
@@ -64,7 +64,7 @@ async function withClusters(
     const { signal } = new AbortController();
     return await task(async () => {
       const judgements = await Promise.all(clusters.all.map(async (each) => await look(each, { signal })));
-      return judgements.map((judgement) => ({ judgement, told: tellCluster(judgement) }));
+      return judgements.map((judgement) => ({ judgement, view: buildStatusView(judgement) }));
     });
   } finally {
     await clusters.close();
@@ -109,15 +109,15 @@ async function watch(
 }
 
 function reportsOf(judged: Judged): readonly StatusReport[] {
-  return judged.map(({ judgement, told }) => toReport(judgement, told));
+  return judged.map(({ judgement, view }) => toReport(judgement, view));
 }
 
 const COLOURS = { Healthy: "green", Degraded: "yellow", Unknown: "yellow", Down: "red" } as const;
 
 function linesOf(judged: Judged, { styled }: Io): readonly string[] {
-  return judged.flatMap(({ told, judgement }) => {
-    const [head = "", ...rest] = renderStatus(withRaftId(told, judgement));
-    const colour = COLOURS[told.condition];
+  return judged.flatMap(({ view, judgement }) => {
+    const [head = "", ...rest] = renderStatus(withRaftId(view, judgement));
+    const colour = COLOURS[view.condition];
     return [styled === true ? styleText(["bold", colour], head, { validateStream: false }) : head, ...rest];
   });
 }
@@ -125,7 +125,7 @@ function linesOf(judged: Judged, { styled }: Io): readonly string[] {
 /** A cluster in `sealwatch status --json`. Scripts read it: keys may be added, but never renamed or removed. */
 export type StatusReport = {
   readonly cluster: string;
-  readonly condition: ToldCluster["condition"];
+  readonly condition: ClusterStatusView["condition"];
   /** False causes exit code 1. */
   readonly serves: boolean;
   /** The most severe first. */
@@ -163,19 +163,19 @@ type ProblemReport = {
 
 export type NodeStatus = {
   readonly node: string;
-  readonly state: ToldNode["state"];
+  readonly state: NodeStatusView["state"];
   /** Why the node is `unreachable`. */
   readonly contact: Silence | "answers";
   readonly version: string;
   readonly detail: string;
 };
 
-export function toReport(judgement: Judgement, told: ToldCluster): StatusReport {
+export function toReport(judgement: Judgement, view: ClusterStatusView): StatusReport {
   const { cluster, problems, unknown } = judgement;
   return {
     cluster,
-    condition: told.condition,
-    serves: told.serves,
+    condition: view.condition,
+    serves: view.serves,
     problems: problems.map(({ name, severity, node, mount, says, detail, since, helps, forbids, runbook }) => ({
       problem: name,
       severity,
@@ -190,13 +190,13 @@ export function toReport(judgement: Judgement, told: ToldCluster): StatusReport 
     })),
     unknown: unknown.map(({ name, why }) => ({ problem: name, why })),
     unchecked: (judgement.unchecked ?? []).map(({ name, why }) => ({ problem: name, why })),
-    firing: alertReports(judgement, told),
+    firing: alertReports(judgement, view),
     upgrade: judgement.operations?.upgrade?.run ?? null,
-    nodes: told.nodes.map(toNodeStatus),
+    nodes: view.nodes.map(toNodeStatus),
   };
 }
 
-function alertReports({ alerts }: Judgement, { firing = [] }: ToldCluster): StatusReport["firing"] {
+function alertReports({ alerts }: Judgement, { firing = [] }: ClusterStatusView): StatusReport["firing"] {
   if (firing.length === 0 && (alerts === undefined || alerts.isOff === true || alerts.unread !== undefined))
     return null;
   return firing.map(({ name: alert, severity = null, node = null, summary = null, runbook = null, since = null }) => ({
@@ -209,25 +209,25 @@ function alertReports({ alerts }: Judgement, { firing = [] }: ToldCluster): Stat
   }));
 }
 
-function toNodeStatus({ name: node, state, contact, version, detail }: ToldNode): NodeStatus {
+function toNodeStatus({ name: node, state, contact, version, detail }: NodeStatusView): NodeStatus {
   return { node, state, contact: contact ?? "answers", version, detail };
 }
 
 const MARKS = { critical: "PROBLEM", warning: "WARNING" } as const;
 
 /** Behind one address, the other nodes are named by their raft ids. */
-function withRaftId(told: ToldCluster, { members, topology: { entry } }: Judgement): ToldCluster {
+function withRaftId(view: ClusterStatusView, { members, topology: { entry } }: Judgement): ClusterStatusView {
   const own = members?.value.find(({ id, node }) => entry !== undefined && node === entry.name && id !== node);
-  const nodes = told.nodes.map((node) =>
+  const nodes = view.nodes.map((node) =>
     node.name === own?.node
       ? { ...node, name: own.id, detail: `${node.detail} (also called ${node.name})`.trim() }
       : node,
   );
-  return { ...told, nodes };
+  return { ...view, nodes };
 }
 
-export function renderStatus(told: ToldCluster): readonly string[] {
-  const { cluster, state, problems, doNot, gaps, nodes, upgrade, firing = [] } = told;
+export function renderStatus(view: ClusterStatusView): readonly string[] {
+  const { cluster, state, problems, doNot, gaps, nodes, upgrade, firing = [] } = view;
   return [
     `${cluster}: ${state}`,
     ...(upgrade === undefined ? [] : [`  ${upgrade}`]),
@@ -239,7 +239,7 @@ export function renderStatus(told: ToldCluster): readonly string[] {
   ];
 }
 
-function problemLines(problem: ToldProblem): readonly string[] {
+function problemLines(problem: ProblemView): readonly string[] {
   return [
     `  ${MARKS[problem.severity]}  ${problemSentence(problem)}`,
     `           ${problem.age}`,

@@ -58,11 +58,11 @@ export function clientSideOf(seen: Seen): ClientSide {
   return {
     expiries: listExpiries(seen),
     unread:
-      "untold" in dependencies
-        ? `cannot list the mounts: ${dependencies.untold.message}`
+      "unknown" in dependencies
+        ? `cannot list the mounts: ${dependencies.unknown.message}`
         : doubtOfDates(seen, ["pki", "token"]),
     dependencies: seen.last.dependencies?.value.all,
-    canaries: ("untold" in canaries ? canaries.first?.value : canaries.value) ?? [],
+    canaries: ("unknown" in canaries ? canaries.first?.value : canaries.value) ?? [],
   };
 }
 

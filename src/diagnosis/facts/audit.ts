@@ -44,8 +44,8 @@ export const auditing = defineFact<Auditing>({
       return { leader, answer };
     };
     if (ended.failure?.reason !== "timeout") return toAuditing(ended);
-    const told = slowly("audited read", async (call) => await readAudited(cluster.node(leader), clock, call));
-    if (told !== undefined && "value" in told) return toAuditing(told.value);
+    const reading = slowly("audited read", async (call) => await readAudited(cluster.node(leader), clock, call));
+    if (reading !== undefined && "value" in reading) return toAuditing(reading.value);
     // A terminal command exits before its slow read ends, so it uses the result of the server's.
     const isRecent = before?.value.leader === leader && reads.look.at - before.at < RECENT_MS;
     return isRecent && before.value.answer !== "answered" ? before.value : { leader, answer: "waits" };
@@ -156,8 +156,8 @@ async function readCounters({ native, slowNative, slowly }: FactReads): Promise<
   try {
     return await native();
   } catch (error) {
-    const told = isTimeout(toFailure(error)) ? slowly("metrics", slowNative) : undefined;
-    if (told !== undefined && "value" in told) return told.value;
+    const reading = isTimeout(toFailure(error)) ? slowly("metrics", slowNative) : undefined;
+    if (reading !== undefined && "value" in reading) return reading.value;
     throw error;
   }
 }

@@ -20,8 +20,8 @@ export const notForwarding = defineFact<readonly string[]>({
     const { lead, nodes, entry } = reads.look;
     if (lead.by !== "itself" || entry?.hidesNodes === true) return [];
     const standbys = nodes.filter(isOurStandby);
-    const tellThemselves = standbys.every(({ word }) => word?.health?.haConnectionHealthy !== undefined);
-    const unheard = tellThemselves ? [] : await findUnheard(reads);
+    const allReportConnection = standbys.every(({ word }) => word?.health?.haConnectionHealthy !== undefined);
+    const unheard = allReportConnection ? [] : await findUnheard(reads);
     const suspects = standbys.filter(
       ({ name, word }) => word?.health?.haConnectionHealthy === false || unheard.includes(name),
     );

@@ -171,9 +171,9 @@ export const addresses = defineFact<Addresses>({
     const { servers } = await active.raftConfiguration(callBudget(reads, SHARE));
     const last = before?.value;
     if (last !== undefined && at - last.askedAt < ASK_AGAIN_MS && areWhereTheyWere(nodes, servers, last)) return last;
-    const told = await active.read(sysHaStatus, callBudget(reads, SHARE));
-    const heard = told.map(({ clusterAddress }) => hostAndPort(clusterAddress));
-    return { heard, own: { ...last?.own, ...nameAddresses(nodes, told) }, askedAt: at };
+    const haNodes = await active.read(sysHaStatus, callBudget(reads, SHARE));
+    const heard = haNodes.map(({ clusterAddress }) => hostAndPort(clusterAddress));
+    return { heard, own: { ...last?.own, ...nameAddresses(nodes, haNodes) }, askedAt: at };
   },
 });
 
@@ -189,8 +189,8 @@ function areWhereTheyWere(
 }
 
 /** Matches nodes by their API address, or else by host: on Kubernetes a node reports its pod's address. */
-export function nameAddresses(nodes: readonly NodeView[], told: readonly HaNode[]): Addresses["own"] {
-  const members = told.map(({ apiAddress, clusterAddress }) => ({
+export function nameAddresses(nodes: readonly NodeView[], haNodes: readonly HaNode[]): Addresses["own"] {
+  const members = haNodes.map(({ apiAddress, clusterAddress }) => ({
     nodeId: nodes.find(({ address }) => hostAndPort(address) === hostAndPort(apiAddress))?.raftNodeId ?? "",
     address: hostAndPort(clusterAddress),
   }));

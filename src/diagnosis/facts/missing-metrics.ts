@@ -46,7 +46,7 @@ export type ExpectedMetric = keyof typeof EXPECTED;
 
 const METRICS = Object.keys(EXPECTED) as readonly ExpectedMetric[];
 
-/** What it takes to tell a mount's or a cluster's failed requests from the others. */
+/** The metrics needed to count a mount's or a cluster's failed requests. */
 export const REQUEST_METRICS: readonly ExpectedMetric[] = [
   "core.handle_request",
   "core.handle_login_request",

@@ -35,7 +35,7 @@ const PER_LOOK = { new: 200, sealed: 20, unsealed: 5 };
 const LIST_EVERY_MS = 60_000;
 const SEALS = ["namespace_seal_namespace_count", "namespace_unseal_namespace_count"];
 
-/** Which namespaces are sealed; only OpenBao can seal one. Listing a namespace's children tells that too. */
+/** Which namespaces are sealed; only OpenBao can seal one. Listing a namespace's children shows that too. */
 export const namespaces = defineFact<Namespaces>({
   policy: NAMESPACES_POLICY,
   native: SEALS,

@@ -29,7 +29,7 @@ export function followProgress(
   before: Dated<Progress> | undefined,
 ): Progress {
   const leaderIndex = committedIndexOf({ nodes, lead });
-  const told = nodes.flatMap(({ name, kin, word }) => {
+  const entries = nodes.flatMap(({ name, kin, word }) => {
     const index = word?.leader?.raftAppliedIndex;
     if (kin === "stranger" || index === undefined) return [];
     const last = before?.value.nodes[name];
@@ -37,7 +37,7 @@ export function followProgress(
     const movedAt = lastMove(last, index, at);
     return [[name, { index, movedAt, standsSince: stands ? (last.standsSince ?? at) : undefined }] as const];
   });
-  return { leaderIndex, nodes: Object.fromEntries(told) };
+  return { leaderIndex, nodes: Object.fromEntries(entries) };
 }
 
 /** Undefined unless the leader itself reports it. */

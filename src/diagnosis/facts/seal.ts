@@ -121,7 +121,7 @@ export function canUnseal({ healthy, backends }: SealBackendStatus): boolean {
   return healthy || (backends.length > 1 && backends.some((backend) => backend.healthy));
 }
 
-/** The node tells its time in whole seconds, and a moment before its metrics are read. */
+/** The node reports its time in whole seconds, and a moment before its metrics are read. */
 const READ_APART_MS = 5000;
 
 /**

@@ -3,7 +3,7 @@ import { defineFact } from "../fact.ts";
 import { viewOf } from "../lead.ts";
 
 /**
- * The leader's committed raft index. It is untold without a leader, so that its last value and time outlive the
+ * The leader's committed raft index. It is unknown without a leader, so that its last value and time outlive the
  * cluster: they say how much a snapshot lacks.
  */
 export const servedIndex = defineFact<number>({

@@ -22,7 +22,7 @@ type StorageWaits = {
   readonly isLockSlow?: boolean;
 };
 
-/** A storage that hangs gives no error. This tells it from a node that hangs, and from a slow storage. */
+/** A storage that hangs gives no error. This distinguishes it from a node that hangs, and from a slow storage. */
 export const storageWaits = defineFact<StorageWaits>({
   policy: [],
   read: async (reads, before) => {

@@ -81,9 +81,9 @@ async function countWrites(
     throw new FailureError({ reason: "not-found", retryable: false, message });
   }
   const ledSince = viewOf(look.nodes, leader)?.word?.leader?.activeTime;
-  const told = followWrites({ leader, begun, ended, underWay, ledSince }, before, clock.now());
-  const isFirst = !isCountedOn(told, before?.value) && endedJustNow === undefined && underWay !== 0;
-  return isFirst ? { ...told, isFirst } : told;
+  const updated = followWrites({ leader, begun, ended, underWay, ledSince }, before, clock.now());
+  const isFirst = !isCountedOn(updated, before?.value) && endedJustNow === undefined && underWay !== 0;
+  return isFirst ? { ...updated, isFirst } : updated;
 }
 
 type Counts = Pick<Writes, "leader" | "begun" | "ended" | "underWay" | "ledSince">;

@@ -13,7 +13,7 @@ export function fewest(findings: readonly Finding[]): readonly Finding[] {
   return findings.toSorted((left, right) => (left.since ?? 0) - (right.since ?? 0)).slice(0, MOST_MOUNTS);
 }
 
-/** Failures that began before sealwatch did cannot be told from chance yet. */
+/** Failures that began before sealwatch did cannot be distinguished from chance yet. */
 export function tooEarly(outcomes: Outcomes | undefined, baselines: readonly Baseline[]): string | undefined {
   if (outcomes === undefined || outcomes.readAt - outcomes.watchedSince >= WATCHED_ENOUGH_MS) return undefined;
   const isFailing = baselines.some(({ streak }) => streak?.since === outcomes.watchedSince && streak.failed >= 3);

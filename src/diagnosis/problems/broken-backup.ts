@@ -1,6 +1,6 @@
 import { mayBeUnfinished } from "../../lib/backups.ts";
 import { formatMinute } from "../../lib/iso-time.ts";
-import { tellFlaw } from "../backup-words.ts";
+import { describeFlaw } from "../backup-words.ts";
 import type { BackupPlace } from "../facts/backups.ts";
 import { defineProblem } from "../problem.ts";
 
@@ -31,5 +31,5 @@ export function whyBroken({ destination, found }: BackupPlace, at: number): stri
     found.newestAt === undefined
       ? "there is no good one"
       : `the last good one is from ${formatMinute(found.newestAt)} UTC, ${broken.length} came since`;
-  return `${newest.name} at ${destination} ${tellFlaw(newest)}; ${good}`;
+  return `${newest.name} at ${destination} ${describeFlaw(newest)}; ${good}`;
 }

@@ -11,12 +11,12 @@ export const clocksApart = defineProblem({
   alert: "VaultClocksApart",
   settlesMs: 300_000,
   find: ({ nodes }) => {
-    const told = nodes.flatMap(({ name, clockSkewSeconds: skew }) => (skew === undefined ? [] : [{ name, skew }]));
-    const skews = told.map(({ skew }) => skew);
+    const reported = nodes.flatMap(({ name, clockSkewSeconds: skew }) => (skew === undefined ? [] : [{ name, skew }]));
+    const skews = reported.map(({ skew }) => skew);
     if (Math.max(...skews) - Math.min(...skews) <= MAX_CLOCK_SKEW_SECONDS) return [];
     return [
       {
-        detail: `against the clock of sealwatch: ${told.map(({ name, skew }) => `${name} ${signed(skew)} s`).join(", ")}`,
+        detail: `against the clock of sealwatch: ${reported.map(({ name, skew }) => `${name} ${signed(skew)} s`).join(", ")}`,
       },
     ];
   },

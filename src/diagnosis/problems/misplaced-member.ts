@@ -27,9 +27,9 @@ export const misplacedMember = defineProblem({
   find: (seen) => {
     const own = ownAddresses(seen);
     return seen.members.flatMap(({ node, address }) => {
-      const told = node === undefined ? undefined : own[node];
-      if (node === undefined || told === undefined || !isElsewhere(address, told)) return [];
-      return [{ node, detail: `raft has ${address}, the node itself ${told}` }];
+      const reported = node === undefined ? undefined : own[node];
+      if (node === undefined || reported === undefined || !isElsewhere(address, reported)) return [];
+      return [{ node, detail: `raft has ${address}, the node itself ${reported}` }];
     });
   },
 });
@@ -41,11 +41,11 @@ export const misplacedMember = defineProblem({
 function ownAddresses({ nodes, lead, last }: Seen): Readonly<Record<string, string>> {
   const leader = lead.by === "itself" ? viewOf(nodes, lead.node) : undefined;
   const address = leader?.word?.leader?.leaderClusterAddress ?? "";
-  const told = {
+  const reported = {
     ...last.addresses?.value.own,
     ...(leader === undefined || address === "" ? {} : { [leader.name]: hostAndPort(address) }),
   };
-  return Object.fromEntries(Object.entries(told).filter(([name]) => isUnsealed(viewOf(nodes, name))));
+  return Object.fromEntries(Object.entries(reported).filter(([name]) => isUnsealed(viewOf(nodes, name))));
 }
 
 function isUnsealed(node: NodeView | undefined): boolean {

@@ -16,10 +16,10 @@ export const mixedVersions = defineProblem({
   alert: "VaultVersionsDiffer",
   settlesMs: 24 * 3_600_000,
   find: ({ nodes }) => {
-    const told = nodes.flatMap(({ name, kin, word }) =>
+    const reported = nodes.flatMap(({ name, kin, word }) =>
       kin === "stranger" || word === undefined || word.version === "" ? [] : [{ name, version: word.version }],
     );
-    if (new Set(told.map(({ version }) => version)).size < 2) return [];
-    return [{ detail: told.map(({ name, version }) => `${name} ${version}`).join(", ") }];
+    if (new Set(reported.map(({ version }) => version)).size < 2) return [];
+    return [{ detail: reported.map(({ name, version }) => `${name} ${version}`).join(", ") }];
   },
 });

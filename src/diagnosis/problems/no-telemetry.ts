@@ -14,7 +14,7 @@ export const noTelemetry = defineProblem({
   alert: "VaultTelemetryOff",
   settlesMs: 0,
   find: ({ facts, lead }) => {
-    const isOff = Object.values(facts).some((fact) => "untold" in fact && fact.untold.reason === "disabled");
+    const isOff = Object.values(facts).some((fact) => "unknown" in fact && fact.unknown.reason === "disabled");
     return isOff && isLed(lead) ? [{ node: lead.node }] : [];
   },
 });

@@ -21,7 +21,7 @@ export const nonMember = defineProblem({
   settlesMs: 60_000,
   doubt: (seen) => {
     const { members } = seen.facts;
-    return "untold" in members && topologyOf(seen).ha === "raft" ? members.untold : undefined;
+    return "unknown" in members && topologyOf(seen).ha === "raft" ? members.unknown : undefined;
   },
   find: ({ nodes, last, at }) => {
     const { nonMembers = [], rollback } = last.raftHistory?.value ?? {};

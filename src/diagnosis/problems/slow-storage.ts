@@ -12,7 +12,7 @@ export const slowStorage = defineProblem({
   explains: ["mount-slow"],
   alert: "VaultStorageSlow",
   settlesMs: 300_000,
-  doubt: ({ facts: { storageSpeed } }) => ("untold" in storageSpeed ? storageSpeed.untold : undefined),
+  doubt: ({ facts: { storageSpeed } }) => ("unknown" in storageSpeed ? storageSpeed.unknown : undefined),
   find: (seen) => {
     const { storageSpeed } = seen.facts;
     const slow = (["write", "read"] as const).flatMap((kind) => {

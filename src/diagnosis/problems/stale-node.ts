@@ -18,7 +18,7 @@ export const staleNode = defineProblem({
   explains: ["stalled-standby"],
   alert: "VaultNodeServesOldSecrets",
   settlesMs: 30_000,
-  // The node itself does not know, so without the leader's list it cannot be told from a standby.
+  // The node itself does not know, so without the leader's list it cannot be distinguished from a standby.
   needs: ["members"],
   find: (seen) =>
     seen.nodes.flatMap(({ name, word }) =>

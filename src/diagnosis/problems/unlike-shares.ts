@@ -16,14 +16,14 @@ export const unlikeShares = defineProblem({
   alert: "VaultKeySharesDiffer",
   settlesMs: 60_000,
   find: ({ nodes }) => {
-    const told = nodes.flatMap(({ name, kin, word }) => {
+    const reported = nodes.flatMap(({ name, kin, word }) => {
       const { seal } = word ?? {};
       if (kin === "stranger" || seal?.type !== "shamir" || seal.threshold === 0) return [];
       return [{ name, sealed: seal.sealed, rule: `${seal.threshold} of ${seal.shares}` }];
     });
     // An unsealed standby may still report the numbers from before a rekey.
-    const rules = new Set(told.map(({ rule }) => rule));
-    if (rules.size < 2 || told.every(({ sealed }) => !sealed)) return [];
-    return [{ detail: told.map(({ name, rule }) => `${name} ${rule}`).join(", ") }];
+    const rules = new Set(reported.map(({ rule }) => rule));
+    if (rules.size < 2 || reported.every(({ sealed }) => !sealed)) return [];
+    return [{ detail: reported.map(({ name, rule }) => `${name} ${rule}`).join(", ") }];
   },
 });

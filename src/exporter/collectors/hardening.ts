@@ -64,7 +64,7 @@ function judge(reading: ClusterReading, { destinations, clock }: HardeningOption
 /** Also before the first reading, so that a program in a crash loop does not list every token at each start. */
 const PAUSE_MS = 60_000;
 
-/** After a reading in which the active node told nothing, which has cost it nothing. */
+/** The pause after a reading that got nothing from the active node, and so put no load on it. */
 const RETRY_MS = 300_000;
 
 function readAtIntervals(last: Map<string, Last>, options: HardeningOptions): Background {

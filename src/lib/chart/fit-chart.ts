@@ -16,7 +16,7 @@ export type TimedChart = Chart & {
   /** The ends of the time axis. Default: those of the values. */
   readonly from?: Timestamp;
   readonly to?: Timestamp;
-  /** Nothing is known between points that are further apart. Default: told from the points, if they are evenly spaced. */
+  /** Nothing is known between points that are further apart. Default: derived from the points, if they are evenly spaced. */
   readonly stepMs?: number;
 };
 

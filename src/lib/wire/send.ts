@@ -143,7 +143,7 @@ function exchange(dispatcher: Dispatcher, request: WireRequest, taker: Taker): E
     signal?.removeEventListener("abort", giveUp);
     return true;
   };
-  // Undici reacts to an abort only once it is connected, and a frozen node never accepts. So the caller is told
+  // Undici reacts to an abort only once it is connected, and a frozen node never accepts. So the caller is notified
   // directly.
   const cut = (kind: CutOff["kind"]): void => {
     const error = new CutOff(kind);

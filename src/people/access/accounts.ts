@@ -27,7 +27,7 @@ export function isSame(one: Person, other: Person): boolean {
   return fold(one.id) === fold(other.id) || [["slack"], ["cli"], ["token"], ["oidc", "sub", "email"]].some(share);
 }
 
-/** Also true if one of them is not listed, and nothing tells the two apart. */
+/** Also true if one of them is not listed, and nothing distinguishes the two. */
 export function mayBeSame(one: Person, other: Person): boolean {
   return isSame(one, other) || mayBeUnlistedSelf(one, other) || mayBeUnlistedSelf(other, one);
 }

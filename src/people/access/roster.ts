@@ -1,5 +1,5 @@
 import { NOBODY, strongest, type Actor, type Person, type Role } from "./person.ts";
-import type { Told } from "./sources.ts";
+import type { LookupResult } from "./sources.ts";
 
 export type ListedPerson = {
   readonly name: string;
@@ -59,12 +59,12 @@ export type Evidence = {
   /** Undefined if the person is not listed. */
   readonly listed: ListedPerson | undefined;
   /** Undefined if no Slack account of the person is known. */
-  readonly inSlackGroup?: ((userGroup: string) => Told<boolean>) | undefined;
+  readonly inSlackGroup?: ((userGroup: string) => LookupResult<boolean>) | undefined;
   /** Undefined if the person presented no ID token. */
   readonly hasClaim?: ((claim: GroupClaim) => boolean) | undefined;
   /** By the group's name; undefined for a group without a schedule. `note` explains an empty schedule. */
   readonly isOnCall?:
-    ((group: string) => (Told<boolean> & { readonly note?: string | undefined }) | undefined) | undefined;
+    ((group: string) => (LookupResult<boolean> & { readonly note?: string | undefined }) | undefined) | undefined;
   /** The groups that the person counts as a member of if their source cannot be read. Default: none. */
   readonly ifUnread?: readonly string[] | undefined;
   /** Further clauses for a refusal. */
@@ -109,9 +109,9 @@ function membership(group: ListedGroup, evidence: Evidence): Membership {
     },
     { by: "on call now", answer: onCall },
   ];
-  const found = answers.find(({ answer }) => answer?.told === true && answer.value);
+  const found = answers.find(({ answer }) => answer?.ok === true && answer.value);
   if (found !== undefined) return { by: found.by };
-  const [why] = answers.flatMap(({ answer }) => (answer?.told === false ? [answer.why] : []));
+  const [why] = answers.flatMap(({ answer }) => (answer?.ok === false ? [answer.why] : []));
   if (why !== undefined) return unread(name, why, evidence);
   return onCall?.note === undefined ? {} : { untold: onCall.note };
 }

@@ -1,7 +1,7 @@
 /**
  * The answer of an external source, or a clause that says why there is none: `could not be read from Slack since …`.
  */
-export type Told<T> = { readonly told: true; readonly value: T } | { readonly told: false; readonly why: string };
+export type LookupResult<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly why: string };
 
 /** Only a `member` is a full member of our workspace or organisation. */
 export type SlackAccountKind =

@@ -73,9 +73,9 @@ function atBest(team: Team, listed: ListedPerson | undefined): Actor {
   return evaluate(team, {
     person: { id: name, name },
     listed,
-    inSlackGroup: () => ({ told: true, value: has("slack") }),
+    inSlackGroup: () => ({ ok: true, value: has("slack") }),
     hasClaim: () => has("oidc"),
-    isOnCall: (group) => ({ told: true, value: email !== undefined && hasSchedule(group) }),
+    isOnCall: (group) => ({ ok: true, value: email !== undefined && hasSchedule(group) }),
   });
 }
 

@@ -137,7 +137,7 @@ function createSigner({ readKey, clock }: SessionsOptions) {
 
 const TYPE = "sealwatch+jwt";
 
-/** Tells our own tokens from ID tokens. It proves nothing. */
+/** Distinguishes our own tokens from ID tokens. It proves nothing. */
 export function looksLikeSession(token: Secret): boolean {
   const [header = ""] = token.reveal().split(".", 1);
   return Buffer.from(header, "base64url").toString().includes(`"${TYPE}"`);

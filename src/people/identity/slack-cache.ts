@@ -2,12 +2,12 @@ import { setNewest } from "../../lib/cache.ts";
 import type { Clock, Timestamp } from "../../lib/clock.ts";
 import { toFailure, type Failure } from "../../lib/failure.ts";
 import type { Logger } from "../../lib/logger.ts";
-import type { SlackAccount, SlackDirectory, Told } from "../access/sources.ts";
+import type { SlackAccount, SlackDirectory, LookupResult } from "../access/sources.ts";
 
 /** Answers with data that is at most a minute old, or says since when Slack has not answered. Never throws. */
 export type FreshSlackDirectory = {
-  readonly members: (userGroup: string) => Promise<Told<ReadonlySet<string>>>;
-  readonly account: (memberId: string) => Promise<Told<SlackAccount>>;
+  readonly members: (userGroup: string) => Promise<LookupResult<ReadonlySet<string>>>;
+  readonly account: (memberId: string) => Promise<LookupResult<SlackAccount>>;
   /** Clears the cache of user groups; called when Slack reports a change. */
   readonly forgetMembers: () => void;
 };
@@ -40,22 +40,22 @@ export function createFreshSlackDirectory({ directory, logger, ...clocks }: Fres
   let members = cachedMembers();
   const account = cached("account", directory.account);
   return {
-    members: async (userGroup) => toldOf(await members(userGroup)),
-    account: async (memberId) => toldOf(await account(memberId)),
+    members: async (userGroup) => toLookupResult(await members(userGroup)),
+    account: async (memberId) => toLookupResult(await account(memberId)),
     forgetMembers: () => void (members = cachedMembers()),
   };
 }
 
-function toldOf<T>(fresh: Fresh<T>): Told<T> {
-  if (fresh.told) return fresh;
+function toLookupResult<T>(fresh: Fresh<T>): LookupResult<T> {
+  if (fresh.ok) return fresh;
   const since = new Date(fresh.since).toISOString().replace("T", " ").slice(0, 19);
-  return { told: false, why: `could not be read from Slack since ${since} UTC (${fresh.failure.reason})` };
+  return { ok: false, why: `could not be read from Slack since ${since} UTC (${fresh.failure.reason})` };
 }
 
 /** A value that is recent enough to use, or since when reading has failed and why. */
 type Fresh<T> =
-  | { readonly told: true; readonly value: T }
-  | { readonly told: false; readonly since: Timestamp; readonly failure: Failure };
+  | { readonly ok: true; readonly value: T }
+  | { readonly ok: false; readonly since: Timestamp; readonly failure: Failure };
 
 /** Never returns a value that was requested more than `maxAgeMs` ago. */
 type FreshReads<T> = (key: string) => Promise<Fresh<T>>;
@@ -104,8 +104,8 @@ export function createFreshReads<T>(options: FreshReadsOptions<T>): FreshReads<T
     if (isDue) entry.reading ??= readInto(entry, key, options).finally(() => (entry.reading = undefined));
     await entry.reading;
     const { held, failing } = entry;
-    if (held !== undefined && within(held.at, maxAgeMs)) return { told: true, value: held.value };
-    return { told: false, since: failing?.since ?? clock.now(), failure: failing?.failure ?? TOO_SLOW };
+    if (held !== undefined && within(held.at, maxAgeMs)) return { ok: true, value: held.value };
+    return { ok: false, since: failing?.since ?? clock.now(), failure: failing?.failure ?? TOO_SLOW };
   };
 }
 

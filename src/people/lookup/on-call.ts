@@ -1,7 +1,7 @@
 import type { Clock } from "../../lib/clock.ts";
 import type { Logger } from "../../lib/logger.ts";
 import type { Evidence, ListedPerson } from "../access/roster.ts";
-import type { Told } from "../access/sources.ts";
+import type { LookupResult } from "../access/sources.ts";
 import type { OnCallSchedule } from "../identity/schedules.ts";
 import { createFreshReads } from "../identity/slack-cache.ts";
 import type { AccessSettings, GroupSettings } from "./settings.ts";
@@ -10,7 +10,7 @@ import type { AccessSettings, GroupSettings } from "./settings.ts";
 type Shift = { readonly emails: ReadonlySet<string>; readonly whyEmpty?: string };
 
 /** The answer is at most a minute old. Never rejects. */
-export type ReadOnCall = (schedule: OnCallSchedule) => Promise<Told<Shift>>;
+export type ReadOnCall = (schedule: OnCallSchedule) => Promise<LookupResult<Shift>>;
 
 type OnCallOptions = {
   readonly env: Readonly<Record<string, string | undefined>>;
@@ -46,12 +46,12 @@ export function createOnCall({ env, clock, steady, logger }: OnCallOptions): Rea
   });
   return async (schedule) => {
     const fresh = await read(JSON.stringify(schedule));
-    return fresh.told ? fresh : { told: false, why: `is not known (${fresh.failure.message})` };
+    return fresh.ok ? fresh : { ok: false, why: `is not known (${fresh.failure.message})` };
   };
 }
 
 /** Who is on call, by the name of each group that has a schedule. */
-type Schedules = ReadonlyMap<string, Told<Shift>>;
+type Schedules = ReadonlyMap<string, LookupResult<Shift>>;
 
 export async function readSchedules({ groups }: AccessSettings, read: ReadOnCall | undefined): Promise<Schedules> {
   const reads = groups.map(async ({ name, onCall }) => (read && onCall ? [[name, await read(onCall)] as const] : []));
@@ -64,8 +64,8 @@ export function isOnCall(schedules: Schedules, listed: ListedPerson | undefined)
   if (email === undefined) return undefined;
   return (group) => {
     const shift = schedules.get(group);
-    if (shift?.told !== true) return shift;
-    return { told: true, value: shift.value.emails.has(email), note: shift.value.whyEmpty };
+    if (shift?.ok !== true) return shift;
+    return { ok: true, value: shift.value.emails.has(email), note: shift.value.whyEmpty };
   };
 }
 

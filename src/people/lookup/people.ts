@@ -13,7 +13,7 @@ import {
   type Roster,
   type Surface,
 } from "../access/roster.ts";
-import type { SlackAccount, Told } from "../access/sources.ts";
+import type { SlackAccount, LookupResult } from "../access/sources.ts";
 import type { IdTokens, OidcSettings, ReadUserinfo } from "../identity/id-tokens.ts";
 import { describeExpired, findTokenHolder, readPersonalTokens, tokenRefused } from "../identity/personal-tokens.ts";
 import type { FreshSlackDirectory } from "../identity/slack-cache.ts";
@@ -47,7 +47,7 @@ export type People = {
   /** The matching Slack member ids, as far as they are known. For mentions only, NEVER for a permission. */
   readonly slackIds: (wanted: Wanted) => Promise<readonly string[]>;
   /** Never rejects. */
-  readonly slackAccount: (memberId: string) => Promise<Told<SlackAccount>>;
+  readonly slackAccount: (memberId: string) => Promise<LookupResult<SlackAccount>>;
   /** The person's id for a Slack member id, whatever their role. */
   readonly personId: (memberId: string) => string;
   /** The Slack member id for a person's id, if one is known. */
@@ -96,8 +96,7 @@ export function createPeople(options: PeopleOptions): People {
         access().people.map(async ({ name }) => await identify(options, { id: name, name }, { account: name })),
       ),
     slackIds: async (wanted) => await slackIds(access(), wanted, slack, onCall),
-    slackAccount: async (memberId) =>
-      (await slack?.account(memberId)) ?? { told: false, why: "Slack is not configured" },
+    slackAccount: async (memberId) => (await slack?.account(memberId)) ?? { ok: false, why: "Slack is not configured" },
     personId: (memberId) => personOf(findListed(access(), "slack", memberId), "slack", memberId).id,
     memberOf: (id) => memberOf(access(), id),
     forgetSlack: () => slack?.forgetMembers(),
@@ -179,12 +178,12 @@ async function slackIds(
   const members: Members = slack === undefined ? new Map() : await readMembers(roster, slack);
   const listed = roster.people.flatMap(({ slack: id }) => (id === undefined || id === NOBODY ? [] : [id]));
   const others = unlistedMayBelong(roster)
-    ? [...members.values()].flatMap((list) => (list.told ? [...list.value] : []))
+    ? [...members.values()].flatMap((list) => (list.ok ? [...list.value] : []))
     : [];
   return [...new Set([...listed, ...others])].filter((memberId) => {
     const found = findListed(roster, "slack", memberId);
     const person = personOf(found, "slack", memberId);
-    const inSlackGroup = (userGroup: string): Told<boolean> => isMember(members, userGroup, memberId);
+    const inSlackGroup = (userGroup: string): LookupResult<boolean> => isMember(members, userGroup, memberId);
     const { role, groups } = evaluate(roster, {
       person,
       listed: found,

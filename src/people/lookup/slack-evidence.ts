@@ -1,6 +1,6 @@
 import { NOBODY } from "../access/person.ts";
 import type { Evidence, ListedPerson, Roster } from "../access/roster.ts";
-import type { SlackAccountKind, Told } from "../access/sources.ts";
+import type { SlackAccountKind, LookupResult } from "../access/sources.ts";
 import type { FreshSlackDirectory } from "../identity/slack-cache.ts";
 
 /** What Slack says about an account. `barred` is the reason why it may do nothing at all. */
@@ -24,7 +24,7 @@ export async function askSlack(
   // Without user groups Slack is not asked, so the app needs no scopes for it.
   if (slack === undefined || userGroupsOf(roster).length === 0) return {};
   const [account, members] = await Promise.all([slack.account(memberId), readMembers(roster, slack)]);
-  if (!account.told) return { inSlackGroup: () => account };
+  if (!account.ok) return { inSlackGroup: () => account };
   const { kind, name } = account.value;
   const barred = BARRED[kind];
   if (barred !== undefined) return { name, barred };
@@ -48,7 +48,7 @@ export async function askSlackAboutListed(
 }
 
 /** The members of each user group, or why they could not be read. */
-export type Members = ReadonlyMap<string, Told<ReadonlySet<string>>>;
+export type Members = ReadonlyMap<string, LookupResult<ReadonlySet<string>>>;
 
 function userGroupsOf({ groups }: Roster): readonly string[] {
   return [...new Set(groups.flatMap(({ slackUserGroup }) => slackUserGroup ?? []))];
@@ -62,8 +62,8 @@ export async function readMembers(roster: Roster, slack: FreshSlackDirectory): P
   );
 }
 
-export function isMember(members: Members, userGroup: string, memberId: string): Told<boolean> {
+export function isMember(members: Members, userGroup: string, memberId: string): LookupResult<boolean> {
   const list = members.get(userGroup);
-  if (list === undefined) return { told: false, why: "has not been read from Slack yet" };
-  return list.told ? { told: true, value: list.value.has(memberId) } : list;
+  if (list === undefined) return { ok: false, why: "has not been read from Slack yet" };
+  return list.ok ? { ok: true, value: list.value.has(memberId) } : list;
 }

@@ -7,7 +7,7 @@ import type { Failure, FailureReason } from "../../lib/failure.ts";
 import type { KeyCondition } from "../../lib/key-condition.ts";
 import type { KeySetting } from "../change.ts";
 
-/** Tells of one key, `unseal`, as the test says at that moment; of none while it says nothing. */
+/** Reports one key, `unseal`, in the state that the test currently sets; no key while it sets none. */
 export function stagedKeyServices(current: () => KeySetting | undefined, testStart: Timestamp): KeyServices {
   return {
     ask: async () => {

@@ -36,7 +36,7 @@ export type StagedCluster = {
   /** Replaces the token's permissions with these rules. */
   readonly permit: (token: string, rules: readonly PolicyRule[]) => void;
   readonly certificateOf: (node: string) => CertificateKind;
-  /** What its key service tells sealwatch; undefined if no key is configured. */
+  /** The key's state as the KMS reports it; undefined if no key is configured. */
   readonly kmsKey: () => KeySetting | undefined;
   readonly kubernetes: StagedKubernetes | undefined;
   readonly drillLacks: () => readonly string[];

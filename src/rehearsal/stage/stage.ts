@@ -64,7 +64,7 @@ export type Stage = {
   readonly carry: (node: string, request: SimulatedRequest) => Promise<Reply | undefined>;
   /** Sends a call that changes something. Returns undefined if the program dies at this point. */
   readonly send: <T>(arrive: Arrive<T>) => Promise<T | undefined>;
-  /** A counter that rises with everything that happens, so that a play can tell when things are quiet. */
+  /** A counter that rises with everything that happens, so that the executor can detect when the test is idle. */
   readonly activity: () => number;
 };
 

@@ -1,6 +1,6 @@
 import type { Clock, Timers, Timestamp } from "../../lib/clock.ts";
 
-/** A clock that moves only when told to. */
+/** A clock that only advances manually. */
 export type VirtualTime = {
   readonly clock: Clock;
   readonly timers: Timers;

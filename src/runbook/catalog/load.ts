@@ -57,7 +57,7 @@ export async function loadCatalog(source: CatalogSource): Promise<LoadedCatalog>
   const listing = await listFolders(source);
   const names = [...(only ?? listing.offered)].sort();
   const placesOf = (name: string): Places => findPlaces(name, listing, source.directory, names.includes(name));
-  // With `only`, the file that cannot be read already tells of an unreadable `directory`.
+  // With `only`, the file that cannot be read already reveals an unreadable `directory`.
   const broken = listing.unreadable.filter(({ layer }) => only === undefined || layer > 0).map(unreadableFolder);
   for (const name of names) if (name.endsWith(".yml")) broken.push(otherEnding(placesOf(name)[0].file, name));
   const wanted = names.filter((name) => isRunbookFile(name) && !name.startsWith("."));

@@ -38,13 +38,13 @@ export function chainOf(expression: string): Chain | undefined {
   return tree === undefined ? undefined : readChain(tree);
 }
 
-/** Tells a condition, or with `holds: false` its opposite. A part that has no simple words is shown as `code`. */
+/** Describes a condition, or with `holds: false` its opposite. A part that has no simple description is shown as `code`. */
 export function conditionWords(condition: string, vocabulary: Vocabulary, holds = true): string {
   const tree = parse(condition);
   return tree === undefined ? `${code(condition)} is ${holds}` : clause(tree, holds, vocabulary).text;
 }
 
-/** Tells any expression: a condition as a clause, anything else as a noun or as `code`. */
+/** Describes any expression: a condition as a clause, anything else as a noun or as `code`. */
 export function valueWords(expression: string, vocabulary: Vocabulary): string {
   const tree = parse(expression);
   if (tree === undefined) return code(expression);
@@ -61,8 +61,8 @@ function clause(node: ASTNode, holds: boolean, vocabulary: Vocabulary): Clause {
   if (node.op !== "&&" && node.op !== "||") return { text: fact(node, holds, vocabulary) };
   const joint = (node.op === "&&") === holds ? "and" : "or";
   const all = operands(node, node.op);
-  const told = node.op === "&&" && holds ? all.filter((each) => !isImplied(each, all, vocabulary)) : all;
-  const clauses = told.map((each) => clause(each, holds, vocabulary));
+  const relevant = node.op === "&&" && holds ? all.filter((each) => !isImplied(each, all, vocabulary)) : all;
+  const clauses = relevant.map((each) => clause(each, holds, vocabulary));
   const [only, ...others] = clauses;
   if (only !== undefined && others.length === 0) return only;
   const texts = clauses.map((each) =>

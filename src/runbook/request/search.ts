@@ -32,7 +32,7 @@ function split(text: string): readonly string[] {
   );
 }
 
-/** The words that tell runbooks apart: `VaultNodeSealed` and "the node is sealed" have the same two. */
+/** The words that distinguish runbooks: `VaultNodeSealed` and "the node is sealed" have the same two. */
 export function termsOf(text: string): readonly string[] {
   return split(text).filter((term) => !FILLERS.has(term));
 }

@@ -66,15 +66,15 @@ function readWords(behind: Behind, words: string): Behind {
 function beginningsOf(pieces: readonly Piece[], before: readonly string[] = [""]): readonly string[] {
   let beginnings = before;
   for (const piece of pieces) {
-    if (beginnings.every(isTelling)) break;
+    if (beginnings.every(isDecisive)) break;
     const longer = isChoice(piece)
       ? [...beginningsOf(piece.yes, beginnings), ...beginningsOf(piece.no, beginnings)]
-      : beginnings.map((each) => (isTelling(each) ? each : each + (typeof piece === "string" ? piece : VALUE)));
+      : beginnings.map((each) => (isDecisive(each) ? each : each + (typeof piece === "string" ? piece : VALUE)));
     beginnings = [...new Set(longer.map((each) => each.slice(0, EDGE)))];
   }
   return beginnings;
 }
 
-function isTelling(beginning: string): boolean {
+function isDecisive(beginning: string): boolean {
   return beginning.length >= EDGE || /[\p{L}\n]/u.test(beginning);
 }

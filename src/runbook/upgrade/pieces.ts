@@ -57,7 +57,7 @@ function piecesOf(node: ASTNode, around: Surroundings, isText = givesText(node))
   return converted === undefined ? [{ value: sourceOf(node) }] : piecesOf(converted, around);
 }
 
-/** Tells the `+` of texts from that of numbers and lists. CEL adds a text only to a text, so one side is enough. */
+/** Distinguishes the `+` of texts from that of numbers and lists. CEL adds a text only to a text, so one side is enough. */
 function givesText(node: ASTNode): boolean {
   if (node.op === "+") return node.args.some(givesText);
   if (node.op === "?:") return node.args.slice(1).some(givesText);

@@ -39,10 +39,10 @@ export function textsWithConditions(source: string): readonly WrittenText[] {
   ];
   const products = [
     ...(ownNames.includes("product") ? [] : ["product"]),
-    ...steps.filter(({ step }) => tellsProduct(step)).map(({ step }) => `steps.${textAt(step, "id")}.product`),
+    ...steps.filter(({ step }) => reportsProduct(step)).map(({ step }) => `steps.${textAt(step, "id")}.product`),
   ];
   return steps.flatMap(({ step, at }) => {
-    const around = { ownNames, products: tellsProduct(step) ? [...products, "result.product"] : products };
+    const around = { ownNames, products: reportsProduct(step) ? [...products, "result.product"] : products };
     return stringsIn(step, { path: [], inFlow: false }).flatMap(({ path, scalar, ...found }) => {
       const kind = kindOf(path);
       const conditions = kind === undefined ? 0 : countConditions(scalar.value);
@@ -111,7 +111,7 @@ function expectOf(step: YAMLMap): string | undefined {
   return step.has("expect") ? (textAt(step, "expect") ?? "") : undefined;
 }
 
-function tellsProduct(step: YAMLMap): boolean {
+function reportsProduct(step: YAMLMap): boolean {
   return [step.get("check"), step.get("wait"), step.getIn(["watch", "check"])].includes("vault.cluster-nodes");
 }
 

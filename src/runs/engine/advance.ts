@@ -226,7 +226,7 @@ function say(run: OpenRun, { path, step, compiled, scope, at, program }: Beginni
     annotations: undefined,
     ...(finish === "stopped" && { unexpected: true as const }),
   };
-  return finishEarly(run, { finish, ended, message: text, told: text, annotations }, program);
+  return finishEarly(run, { finish, ended, message: text, fullText: text, annotations }, program);
 }
 
 function beginCheck({ check }: Pick<CheckStep, "check">, { path, compiled, scope, at }: Beginning): RunEvent {

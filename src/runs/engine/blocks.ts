@@ -79,9 +79,9 @@ export function valuesAt(run: OpenRun, path: string, now: Timestamp): ScopeValue
 
 /** If no node answered when the run began, a later look at the nodes or at a snapshot tells the product. */
 export function productIn({ product }: Values, run: OpenRun, step: string): Pick<OpenRun, "product"> {
-  const isTold = (product === "vault" || product === "openbao") && (run.product ?? "unknown") === "unknown";
-  const called = isTold ? calledBy(stepOf(run, step))?.name : undefined;
-  return isTold && (called === "vault.cluster-nodes" || called === "backup.last-good") ? { product } : {};
+  const isNewlyKnown = (product === "vault" || product === "openbao") && (run.product ?? "unknown") === "unknown";
+  const called = isNewlyKnown ? calledBy(stepOf(run, step))?.name : undefined;
+  return isNewlyKnown && (called === "vault.cluster-nodes" || called === "backup.last-good") ? { product } : {};
 }
 
 export function countInside(

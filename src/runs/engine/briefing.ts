@@ -5,7 +5,7 @@ import { ASIDE_KEYS, type AsideKey } from "../../runbook/steps.ts";
 /** The texts beside a step's main one, with their values filled in. */
 export type Asides = { readonly [key in AsideKey]?: string };
 
-/** What people were told at a step. It outlasts the step, because it may warn of what comes after. */
+/** The texts shown to people at a step. They outlast the step, because they may warn of what comes after. */
 export type Briefing = Asides &
   Annotated & {
     readonly text?: string;

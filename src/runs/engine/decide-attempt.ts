@@ -40,16 +40,18 @@ export function recordPerformed(command: Command<"record-performed">, run: OpenR
   const { outcome, at, credential } = command;
   const { step } = phase;
   const kind = command.isRevoked && { kind: "token-revoked" as const };
-  const told: RunEvent[] =
+  const credentialNotes: RunEvent[] =
     credential === undefined ? [] : [{ type: "Said", ...kind, at, text: credential, by: undefined }];
   if (!outcome.ok && NOTHING_DONE.includes(outcome.failure.reason))
-    return happened(...followedBy(run, told, (state) => fail(state, { step, failure: outcome.failure, at, program })));
+    return happened(
+      ...followedBy(run, credentialNotes, (state) => fail(state, { step, failure: outcome.failure, at, program })),
+    );
   const begun = probeAfter(command, phase, program);
   if (phase.plan.withoutProof !== undefined)
-    return happened(...followedBy(run, [...told, begun], (state) => withoutProbe(state, command, program)));
+    return happened(...followedBy(run, [...credentialNotes, begun], (state) => withoutProbe(state, command, program)));
   if (!outcome.ok && command.showsFailure === true)
-    told.push({ type: "Said", at, text: outcome.failure.message, by: undefined });
-  return happened(...told, begun);
+    credentialNotes.push({ type: "Said", at, text: outcome.failure.message, by: undefined });
+  return happened(...credentialNotes, begun);
 }
 
 type Attempted = Extract<Phase, { name: "attempted" }>;
@@ -70,7 +72,7 @@ function probeAfter(command: Command<"record-performed">, { step, plan }: Attemp
   };
 }
 
-/** Waiting would tell nothing more: a good answer ends the step if that suffices, and otherwise people decide. */
+/** Waiting would reveal nothing more: a successful response ends the step if that suffices, and otherwise people decide. */
 function withoutProbe(run: OpenRun, command: Command<"record-performed">, program: Program): readonly RunEvent[] {
   const { phase } = run;
   if (phase.name !== "probing") return [];

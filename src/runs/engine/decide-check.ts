@@ -124,13 +124,13 @@ function unexpected(
   const { otherwise, ...rest } = ending;
   const { text: message, annotations } = otherwise;
   const showsBoth = typeof declared.shows === "object";
-  const told = showsBoth ? `${text} ${message}` : message;
+  const fullText = showsBoth ? `${text} ${message}` : message;
   const ended = { type: "StepSucceeded", ...rest, by: undefined, unexpected: true } as const;
   const { finish } = declared.otherwise;
   const events =
     finish === undefined || run.cancelling !== undefined
-      ? [{ ...ended, text: told, annotations: showsBoth ? mergeAnnotations(shown, annotations) : annotations }]
-      : finishEarly(run, { finish, ended, message, told, annotations }, program);
+      ? [{ ...ended, text: fullText, annotations: showsBoth ? mergeAnnotations(shown, annotations) : annotations }]
+      : finishEarly(run, { finish, ended, message, fullText, annotations }, program);
   return followedBy(run, events, (state) => advance(state, at, program));
 }
 

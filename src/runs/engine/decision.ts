@@ -45,7 +45,7 @@ export function personOf({ id, name }: Person): Person {
   return { id, name };
 }
 
-/** For those whom a gate tells apart: the starter, the person in charge and the approvers. */
+/** For those whom a gate distinguishes: the starter, the person in charge and the approvers. */
 export function withAccounts({ id, name, accounts, login }: Person): Person {
   return { id, name, ...(accounts && { accounts }), ...(login && { login }) };
 }

@@ -16,19 +16,19 @@ type Finishing = Annotated & {
   readonly ended: Succeeded;
   readonly message: string;
   /** The step's text if only an included runbook ends. It includes `message`. */
-  readonly told: string;
+  readonly fullText: string;
 };
 
 /** `resolved` in an included runbook ends only that runbook, and the run goes on behind it. */
 export function finishEarly(
   run: OpenRun,
-  { finish, ended, message, told, annotations }: Finishing,
+  { finish, ended, message, fullText, annotations }: Finishing,
   program: Program,
 ): readonly RunEvent[] {
   const { type: _type, by: _by, at, ...deferred } = ended;
   const include = includeAround(run, ended.step);
   if (include !== undefined && finish === "resolved")
-    return finishInclude(run, include, { since: at, ending: told, annotations, deferred }, program);
+    return finishInclude(run, include, { since: at, ending: fullText, annotations, deferred }, program);
   const reading =
     finish === "resolved" && requestGoal(withResult(run, ended), { since: at, ending: message, annotations }, program);
   if (reading) return [ended, reading];
@@ -46,7 +46,7 @@ export function finishInclude(
   goal: Required<GoalReading>,
   program: Program,
 ): readonly RunEvent[] {
-  const { since: at, ending: told, deferred } = goal;
+  const { since: at, ending: fullText, deferred } = goal;
   const ended: Succeeded = { ...deferred, type: "StepSucceeded", at, by: undefined };
   const after = withResult(run, deferred);
   const reading = requestGoal(after, goal, program, include);
@@ -58,9 +58,9 @@ export function finishInclude(
     .map(({ id }): RunEvent => ({ type: "StepSkipped", at, step: id, text: "not needed any more", by: undefined }));
   const result = { ...givenBy(after, include, at, program), result: "resolved" };
   return [
-    { ...ended, text: told, annotations: mergeAnnotations(ended.annotations, goal.annotations) },
+    { ...ended, text: fullText, annotations: mergeAnnotations(ended.annotations, goal.annotations) },
     ...skipped,
-    { type: "StepSucceeded", at, step: include, result, text: told, by: undefined },
+    { type: "StepSucceeded", at, step: include, result, text: fullText, by: undefined },
   ];
 }
 

@@ -29,7 +29,7 @@ import {
 } from "./flow-words.ts";
 import { answerWords } from "./view.ts";
 
-/** A runbook as a person would tell it, before any run. Its strings have the formatting of a runbook's texts. */
+/** A plain-language description of a runbook, before any run. Its strings have the formatting of a runbook's texts. */
 export type Flow = {
   /** Where it changes something, and where it needs people. */
   readonly summary: readonly string[];
@@ -76,12 +76,12 @@ export type FlowText = {
 
 type Inputs = Readonly<Record<string, string>>;
 
-/** Tells a runbook that the linter has accepted. Texts show the `inputs` that are known, and `<name>` for the others. */
+/** Describes a runbook that the linter has accepted. Texts show the `inputs` that are known, and `<name>` for the others. */
 export function flowOf(book: RunbookWithIncludes, summaries: Summaries, inputs: Inputs = {}, site?: Site): Flow {
   const { runbook, included } = book;
   const top: Context = { runbook, included, summaries, inputs, site, visible: [], path: "", include: undefined };
   const own = numbered(runbook.steps, "");
-  const steps = tellSteps(own, top);
+  const steps = describeSteps(own, top);
   const after = { ...top, visible: own, path: `${CANCEL}.` };
   const all = flatten(steps);
   return {
@@ -91,7 +91,7 @@ export function flowOf(book: RunbookWithIncludes, summaries: Summaries, inputs: 
       all,
       [runbook, ...Object.values(book.included)].some(({ goal }) => goal !== undefined),
     ),
-    onAbort: { says: abortWords(book, all), steps: tellSteps(numbered(runbook.onCancel?.steps ?? [], "A"), after) },
+    onAbort: { says: abortWords(book, all), steps: describeSteps(numbered(runbook.onCancel?.steps ?? [], "A"), after) },
     names: namesOf(book, own),
   };
 }
@@ -170,7 +170,7 @@ type Context = Place & {
   readonly include: string | undefined;
 };
 
-function tellSteps(steps: readonly NumberedStep[], around: Context): readonly FlowStep[] {
+function describeSteps(steps: readonly NumberedStep[], around: Context): readonly FlowStep[] {
   const context = { ...around, visible: [...steps, ...around.visible] };
   return steps.map(({ number, step }) => ({
     number,
@@ -182,24 +182,24 @@ function tellSteps(steps: readonly NumberedStep[], around: Context): readonly Fl
     texts: [],
     meanings: meaningsIn(step, context, context.summaries),
     steps: [],
-    ...withFailure(step, tellKind({ number, step }, context)),
+    ...withFailure(step, describeKind({ number, step }, context)),
   }));
 }
 
-type Told = Pick<FlowStep, "does"> &
+type StepDescription = Pick<FlowStep, "does"> &
   Partial<Pick<FlowStep, "call" | "remedy" | "gate" | "end" | "includes" | "meanings" | "texts" | "steps">>;
 
-function withFailure({ onFailure }: Step, told: Told): Told {
-  if (onFailure === "ask") return told;
+function withFailure({ onFailure }: Step, description: StepDescription): StepDescription {
+  if (onFailure === "ask") return description;
   const then = onFailure === "stop" ? "the run ends as failed" : "the run goes on";
-  return { ...told, does: [...told.does, `If the step fails, ${then}.`] };
+  return { ...description, does: [...description.does, `If the step fails, ${then}.`] };
 }
 
-function tellKind({ number, step }: NumberedStep, context: Context): Told {
-  if ("check" in step) return tellCheck(step, context);
-  if ("wait" in step) return tellWait(step, context);
-  if ("do" in step) return tellAction(step, context);
-  if ("manual" in step) return tellManual(step, context);
+function describeKind({ number, step }: NumberedStep, context: Context): StepDescription {
+  if ("check" in step) return describeCheck(step, context);
+  if ("wait" in step) return describeWait(step, context);
+  if ("do" in step) return describeAction(step, context);
+  if ("manual" in step) return describeManual(step, context);
   if ("ask" in step)
     return { does: [`A person answers with ${answerWords(step.answer)}.`], texts: text("Asks", step.ask, context) };
   if ("causes" in step)
@@ -219,20 +219,20 @@ function tellKind({ number, step }: NumberedStep, context: Context): Told {
   const inside = { ...context, path: `${context.path}${step.id}.` };
   if ("forEach" in step) {
     const list = valueWords(step.forEach, vocabularyAt(context));
-    const steps = tellSteps(numbered(step.steps, `${number}.`), inside);
+    const steps = describeSteps(numbered(step.steps, `${number}.`), inside);
     return { does: [`For each \`${step.as}\` in ${list}, one after the other:`], steps };
   }
   const runbook = context.included[step.include];
-  const told = { does: [`Follows the runbook ${callWords(step.include, step.with, context)}.`] };
-  if (runbook === undefined) return told;
+  const description = { does: [`Follows the runbook ${callWords(step.include, step.with, context)}.`] };
+  if (runbook === undefined) return description;
   const other = { ...inside, runbook, inputs: {}, visible: [], include: number };
   const inner = numbered(runbook.steps, `${number}.`);
   const names = namesOf(other, inner).map(({ name, means }) => `- \`${name}\` in its steps means: ${means}.`);
   const meanings = [...meaningsIn(step, context, context.summaries), ...names];
-  return { ...told, includes: step.include, meanings, steps: tellSteps(inner, other) };
+  return { ...description, includes: step.include, meanings, steps: describeSteps(inner, other) };
 }
 
-function tellCheck(step: CheckStep, context: Context): Told {
+function describeCheck(step: CheckStep, context: Context): StepDescription {
   const { expect, shows, otherwise } = step;
   const reads = `Check: ${summaryWords(step.check, context)}.`;
   const call = callWords(step.check, step.with, context);
@@ -242,10 +242,10 @@ function tellCheck(step: CheckStep, context: Context): Told {
     ...showsOf(shows, `If ${condition(expect, context)}, shows`, context),
     ...text(`${ifNot} says`, otherwise?.say, context),
   ];
-  const told = { does: [reads, ...stopWords(step, context)], call, texts };
-  if (otherwise?.finish !== undefined) return { ...told, end: endOf(otherwise.finish, ifNot, context) };
+  const description = { does: [reads, ...stopWords(step, context)], call, texts };
+  if (otherwise?.finish !== undefined) return { ...description, end: endOf(otherwise.finish, ifNot, context) };
   return {
-    ...told,
+    ...description,
     does: [reads, `${ifNot} ${otherwise === undefined ? "the step fails" : "it says so and goes on"}.`],
   };
 }
@@ -262,7 +262,7 @@ function endOf(outcome: "resolved" | "stopped", lead: string, { include }: Conte
   return { outcome, says: `${lead} the run ends here as ${outcome}.` };
 }
 
-function tellWait(step: WaitStep, context: Context): Told {
+function describeWait(step: WaitStep, context: Context): StepDescription {
   return {
     does: [
       `Check every ${formatDuration(step.every)}: ${summaryWords(step.wait, context)}.`,
@@ -273,19 +273,19 @@ function tellWait(step: WaitStep, context: Context): Told {
   };
 }
 
-function tellAction(step: DoStep, context: Context): Told {
-  const told = {
+function describeAction(step: DoStep, context: Context): StepDescription {
+  const description = {
     does: [`Action: ${summaryWords(step.do, context)}.`],
     call: callWords(step.do, step.with, context),
     texts: text("Shows", step.shows, context),
   };
   const { danger, remedy } = context.summaries.actions.get(step.do) ?? {};
-  if (danger === undefined) return told;
+  if (danger === undefined) return description;
   const terms = gateTerms(danger, step.gate);
-  return { ...told, ...(remedy && { remedy }), gate: { danger, ...terms, says: gateWords(terms) } };
+  return { ...description, ...(remedy && { remedy }), gate: { danger, ...terms, says: gateWords(terms) } };
 }
 
-function tellManual({ manual, commands, watch }: ManualStep, context: Context): Told {
+function describeManual({ manual, commands, watch }: ManualStep, context: Context): StepDescription {
   const quoted = Object.fromEntries(Object.entries(context.inputs).map(([name, value]) => [name, shellWord(value)]));
   const texts = [
     ...text("The work", manual, context),

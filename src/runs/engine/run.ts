@@ -215,7 +215,7 @@ export type Probing = {
   readonly progressAt?: Timestamp;
 };
 
-/** The probes could not tell whether the call took effect, so people must decide. */
+/** The probes could not determine whether the call took effect, so people must decide. */
 export type Unknown = {
   readonly name: "unknown";
   readonly step: string;
@@ -260,7 +260,7 @@ type Begun = Briefed & {
   /** The included runbooks as they were at the start. */
   readonly included: { readonly [id: string]: Runbook };
   readonly cluster: string;
-  /** `vault` or `openbao`, once a node has told it. */
+  /** `vault` or `openbao`, once a node has reported it. */
   readonly product?: string;
   readonly site?: Site;
   readonly inputs: Values;

@@ -3,7 +3,7 @@ import { stepOf, valuesAt } from "./blocks.ts";
 import { stepProgram, type Program } from "./program.ts";
 import type { Guard, OpenRun } from "./run.ts";
 
-/** The diagnosis cannot tell a sealed node that is joining empty from one with old data. The run that wiped it can. */
+/** The diagnosis cannot distinguish a sealed node that is joining empty from one with old data. The run that wiped it can. */
 export function allowWipedNodes(remedy: Guard["remedy"], run: OpenRun, program: Program): Guard["remedy"] {
   if (remedy.kind !== "unseal" && remedy.kind !== "restart") return remedy;
   const wipes = run.steps.flatMap(({ id, status, endedAt = 0 }) => {

@@ -12,25 +12,25 @@ export function reportRun(run: OpenRun | FinishedRun, events: readonly RunEvent[
     text: viewRun(run).stateText,
     steps: run.steps.map(reportStep),
     gates: run.gates.map((gate) => reportGate(gate, gate.text)),
-    timeline: events.map((event) => ({ at: event.at, ...tellEvent(event) })),
+    timeline: events.map((event) => ({ at: event.at, ...describeEvent(event) })),
   };
   return { ...recordRun(run, events), ...redactTexts(worded) };
 }
 
 /** `who` is undefined for the program itself. */
-type Told = { readonly who: string | undefined; readonly text: string };
+type EventDescription = { readonly who: string | undefined; readonly text: string };
 
-type Tell<T extends RunEvent["type"]> = (event: Extract<RunEvent, { type: T }>) => Told;
+type DescribeEvent<T extends RunEvent["type"]> = (event: Extract<RunEvent, { type: T }>) => EventDescription;
 
 /** Describes an event in a sentence. An event from a newer version is only named. */
-export function tellEvent(event: RunEvent): Told {
-  if (!Object.hasOwn(TELL, event.type)) return program(`${event.type} (of another version of sealwatch)`);
+export function describeEvent(event: RunEvent): EventDescription {
+  if (!Object.hasOwn(EVENT_DESCRIBERS, event.type)) return program(`${event.type} (of another version of sealwatch)`);
   // TypeScript cannot see that the entry and the event have the same type.
-  const tell = TELL[event.type] as Tell<RunEvent["type"]>;
-  return tell(event);
+  const describe = EVENT_DESCRIBERS[event.type] as DescribeEvent<RunEvent["type"]>;
+  return describe(event);
 }
 
-const TELL: { readonly [T in RunEvent["type"]]: Tell<T> } = {
+const EVENT_DESCRIBERS: { readonly [T in RunEvent["type"]]: DescribeEvent<T> } = {
   RunStarted: ({ by, dryRun, drill, cluster }) =>
     person(
       by,
@@ -98,15 +98,15 @@ const CAUSES = {
   "no-answer": "there was no clear answer",
 } as const;
 
-function program(text: string): Told {
+function program(text: string): EventDescription {
   return { who: undefined, text };
 }
 
-function person(by: Person, text: string): Told {
+function person(by: Person, text: string): EventDescription {
   return { who: by.name, text };
 }
 
-function maybe(by: Person | undefined, text: string): Told {
+function maybe(by: Person | undefined, text: string): EventDescription {
   return { who: by?.name, text };
 }
 

@@ -46,7 +46,7 @@ export type RunStore = {
   readonly list: (filter: RunFilter) => Promise<readonly ListedRun[]>;
   /** Recomputes the hash chain. Returns the sequence of the first event that breaks it, or undefined. */
   readonly verify: (runId: string) => Promise<number | undefined>;
-  /** Reports runs that another process changed, if the store can tell. Returns the function that unsubscribes. */
+  /** Reports runs that another process changed, if the store can detect that. Returns the function that unsubscribes. */
   readonly watch: (listener: (runId: string) => void) => () => void;
 };
 
@@ -63,8 +63,8 @@ export type ClusterLocks = {
 };
 
 /**
- * Tells which instances are alive, so that only a dead instance's runs are taken over. Each heartbeat renews a lease of
- * 30 s. PostgreSQL uses its own clock and ignores `at`.
+ * Tracks which instances are alive, so that only a dead instance's runs are taken over. Each heartbeat renews a lease
+ * of 30 s. PostgreSQL uses its own clock and ignores `at`.
  */
 export type Holders = {
   readonly beat: (holder: string, at: Timestamp) => Promise<void>;
@@ -106,7 +106,7 @@ export type AlertFact = {
   readonly own?: { readonly problem: string; readonly isJoined?: boolean | undefined } | undefined;
 };
 
-export type MergeGroups = (known: AlertGroup | undefined, told: AlertGroup) => AlertGroup;
+export type MergeGroups = (known: AlertGroup | undefined, incoming: AlertGroup) => AlertGroup;
 
 /** A group is stored before the webhook is answered. */
 export type AlertStore = {
@@ -224,7 +224,7 @@ export type RunService = {
   readonly list: (filter: RunFilter) => Promise<readonly LoadedRun[]>;
   /** Lists runs without loading their events. */
   readonly summaries: (filter: RunFilter) => Promise<readonly ListedRun[]>;
-  /** Tells every open run of the alert group that its alert is firing or resolved. */
+  /** Notifies every open run of the alert group that its alert is firing or resolved. */
   readonly noteAlert: (group: string, status: "firing" | "resolved") => Promise<void>;
   /** Reports a run's id after every change. Returns the function that unsubscribes. */
   readonly subscribe: (listener: (runId: string) => void) => () => void;

@@ -147,8 +147,8 @@ async function start(request: StartRequest, deps: RunServiceDeps, dispatch: Disp
 const PRODUCT_WITHIN_MS = 1500;
 
 async function productOf(name: string, { clusters, services }: RunServiceDeps): Promise<string | undefined> {
-  const told = await clusters.get(name)?.product({ timeoutMs: PRODUCT_WITHIN_MS });
-  return told === undefined || told === "unknown" ? await services.lastProduct?.(name) : told;
+  const reported = await clusters.get(name)?.product({ timeoutMs: PRODUCT_WITHIN_MS });
+  return reported === undefined || reported === "unknown" ? await services.lastProduct?.(name) : reported;
 }
 
 function whyNone(id: string, { catalog, files }: RunServiceDeps): string {

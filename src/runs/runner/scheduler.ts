@@ -153,7 +153,7 @@ async function start(due: Due, deps: SchedulerDeps): Promise<boolean> {
   return answer.ok;
 }
 
-/** Tells the open run too, at most once a day, so that its thread stays readable. */
+/** Also adds a note to the open run, at most once a day, so that its thread stays readable. */
 async function skip({ schedule, record, dueAt }: Due, runId: string, deps: SchedulerDeps): Promise<ScheduleRecord> {
   const due = formatIsoTime(dueAt);
   deps.logger.warn("a schedule skipped a start; its last run is still open", {

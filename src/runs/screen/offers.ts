@@ -5,7 +5,7 @@ import { REOPEN_RUNBOOK, sealedOutcome } from "../engine/sealed-outcome.ts";
 import { annotationsOf } from "../engine/stored-annotations.ts";
 import type { AnyRun } from "./remarks.ts";
 
-/** A runbook that people are told to start. */
+/** A runbook that is suggested to people. */
 export type RunbookOffer = { readonly id: string; readonly title: string };
 
 /** Undefined for a runbook that cannot be started. */

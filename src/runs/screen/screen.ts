@@ -1,4 +1,4 @@
-import type { ToldCluster } from "../../diagnosis/told-cluster.ts";
+import type { ClusterStatusView } from "../../diagnosis/status-view.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { DRILL_WARNING } from "../engine/drill-warning.ts";
 import { changeableAnswer } from "../engine/rewind.ts";
@@ -16,7 +16,7 @@ import { situationOf, type Situation } from "./situation.ts";
 export type Surroundings = {
   readonly now: Timestamp;
   /** The state of the run's cluster; undefined until it has been read. */
-  readonly facts?: ToldCluster | undefined;
+  readonly facts?: ClusterStatusView | undefined;
   readonly blocker?: Blocker | undefined;
   readonly titleOf?: TitleOf | undefined;
 };

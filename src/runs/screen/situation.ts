@@ -1,5 +1,5 @@
 import type { Condition } from "../../diagnosis/condition.ts";
-import type { ToldCluster, ToldProblem } from "../../diagnosis/told-cluster.ts";
+import type { ClusterStatusView, ProblemView } from "../../diagnosis/status-view.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { stepAtPath } from "../../runbook/steps.ts";
 import type { OpenRun, StepRecord } from "../engine/run.ts";
@@ -11,23 +11,23 @@ export type Situation = { readonly condition: Condition; readonly sentences: rea
 /** An older reading is not shown as the present. */
 const STALE_MS = 60_000;
 
-export function situationOf(run: OpenRun, told: ToldCluster | undefined, now: Timestamp): Situation | undefined {
-  if (told === undefined) return undefined;
-  if (isOutdated(run, told, now)) return { condition: "Unknown", sentences: [`Reading ${run.cluster} again.`] };
-  const { condition, problems, doNot, gaps, firingNames = [] } = told;
+export function situationOf(run: OpenRun, view: ClusterStatusView | undefined, now: Timestamp): Situation | undefined {
+  if (view === undefined) return undefined;
+  if (isOutdated(run, view, now)) return { condition: "Unknown", sentences: [`Reading ${run.cluster} again.`] };
+  const { condition, problems, doNot, gaps, firingNames = [] } = view;
   if (condition === "Healthy") return { condition, sentences: [] };
   const worst = leadingProblem(run, problems);
   const firing = firingNames.length === 0 ? undefined : `Firing: ${firingNames.join(", ")}.`;
   const more = problems.length <= 1 ? "" : ` (+${problems.length - 1} more)`;
   const wrong =
-    worst === undefined ? (firing ?? maintenanceLine(told) ?? gaps) : `${worst.says.replace(/\.$/u, "")}${more}.`;
+    worst === undefined ? (firing ?? maintenanceLine(view) ?? gaps) : `${worst.says.replace(/\.$/u, "")}${more}.`;
   const prohibition = worst?.hasProhibition === true ? undefined : doNot[0];
   return { condition, sentences: [wrong, prohibition].filter((sentence) => sentence !== undefined) };
 }
 
 /** The gravest, and among those the run's own. An overdue backup must not read as the cause of an incident. */
-function leadingProblem(run: OpenRun, problems: readonly ToldProblem[]): ToldProblem | undefined {
-  const isOwn = ({ runbook }: ToldProblem): boolean => runbook === run.runbook.id;
+function leadingProblem(run: OpenRun, problems: readonly ProblemView[]): ProblemView | undefined {
+  const isOwn = ({ runbook }: ProblemView): boolean => runbook === run.runbook.id;
   const relevant = problems.filter(
     (each) => each.isMaintenance !== true || each.severity === "critical" || isOwn(each),
   );
@@ -36,13 +36,13 @@ function leadingProblem(run: OpenRun, problems: readonly ToldProblem[]): ToldPro
   return own.find(({ node }) => node === run.inputs["node"]) ?? own[0] ?? gravest[0];
 }
 
-function maintenanceLine({ condition, problems: { length } }: ToldCluster): string | undefined {
+function maintenanceLine({ condition, problems: { length } }: ClusterStatusView): string | undefined {
   if (condition !== "Degraded" || length === 0) return undefined;
   return `up, with ${length} maintenance ${length === 1 ? "warning" : "warnings"}.`;
 }
 
 /** Whether the reading is old, or from before the run began or its last call or task ended. */
-export function isOutdated({ steps, startedAt }: OpenRun, { at }: ToldCluster, now: Timestamp): boolean {
+export function isOutdated({ steps, startedAt }: OpenRun, { at }: ClusterStatusView, now: Timestamp): boolean {
   const changedSince = ({ kind, attempts, endedAt = 0 }: StepRecord): boolean =>
     (kind === "do" || kind === "manual") && attempts > 0 && endedAt > at;
   return now - at > STALE_MS || at < startedAt || steps.some(changedSince);

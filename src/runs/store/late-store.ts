@@ -107,7 +107,7 @@ function lateDiagnoses(now: () => Store): Store["diagnoses"] {
   };
 }
 
-type Watch<T extends readonly unknown[]> = (listener: (...told: T) => void) => () => void;
+type Watch<T extends readonly unknown[]> = (listener: (...args: T) => void) => () => void;
 
 /** Subscribes once the store is open. */
 function watchLate<T extends readonly unknown[]>(opening: Promise<Store>, of: (store: Store) => Watch<T>): Watch<T> {

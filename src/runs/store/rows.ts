@@ -109,8 +109,8 @@ export function readBody(row: unknown): string {
   return BodyRow.parse(row).body;
 }
 
-export function keepLater(known: AlertGroup | undefined, told: AlertGroup): AlertGroup {
-  return known !== undefined && known.receivedAt > told.receivedAt ? known : told;
+export function keepLater(known: AlertGroup | undefined, incoming: AlertGroup): AlertGroup {
+  return known !== undefined && known.receivedAt > incoming.receivedAt ? known : incoming;
 }
 
 /** The short id by which Slack's buttons name an alert group. It must equal `alertId` in src/slack. */

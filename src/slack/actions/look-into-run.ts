@@ -20,7 +20,7 @@ const GONE = "This run can no longer be found.";
 /** The whole plan of an open gate, the cluster's nodes, and the trace. */
 export const showDetails = aboutRun({ title: "Details", role: "viewer", verb: "see a run" }, async (bot, run) => {
   const gate = run.gates.find((record) => isAsked(run, record))?.gate;
-  const told = run.status === "open" ? await bot.insight.cluster(run.cluster) : undefined;
+  const clusterStatus = run.status === "open" ? await bot.insight.cluster(run.cluster) : undefined;
   const page = pageOf(run, bot.externalUrl);
   return noticeModal("Details", [
     ...(gate === undefined
@@ -30,7 +30,7 @@ export const showDetails = aboutRun({ title: "Details", role: "viewer", verb: "s
           ...planBlocks(gate.plan),
           context(`plan ${code(gate.planHash.slice(0, 12))}`, `runbook ${code(gate.plan.runbookDigest.slice(0, 12))}`),
         ]),
-    ...(told === undefined ? [] : [section(clusterWords(told))]),
+    ...(clusterStatus === undefined ? [] : [section(clusterWords(clusterStatus))]),
     ...traceBlocks(run),
     context(
       link(page, "Run on the web"),
@@ -42,11 +42,13 @@ export const showDetails = aboutRun({ title: "Details", role: "viewer", verb: "s
 
 export const showHelp = aboutRun({ title: "Not working?", role: "viewer", verb: "see a run" }, async (bot, run) => {
   if (run.status !== "open") return `The run ended: ${nowWords(run)}`;
-  const told = await bot.insight.cluster(run.cluster);
+  const clusterStatus = await bot.insight.cluster(run.cluster);
   return noticeModal("Not working?", [
     section(nowWords(run)),
     ...helpOf(run).map(({ title, text }) => section(`*${title}*\n${drawText(text)}`)),
-    ...(told === undefined ? [] : [section([clusterWords(told), ...told.doNot.map((each) => line(each))].join("\n"))]),
+    ...(clusterStatus === undefined
+      ? []
+      : [section([clusterWords(clusterStatus), ...clusterStatus.doNot.map((each) => line(each))].join("\n"))]),
   ]);
 });
 

@@ -214,7 +214,7 @@ export async function openAlready(bot: Starter, alertGroup: string, asked: Asked
   return `This run is already open: started by ${escape(found.startedBy.name)}, see this thread or ${page}.`;
 }
 
-/** Compares only the inputs that can come from labels: those are what tells two alerts of a group apart. */
+/** Compares only the inputs that can come from labels: those distinguish the alerts of a group. */
 function isSame(run: LoadedRun["run"], { runbook, inputs }: Asked): boolean {
   if (run.runbook.id !== runbook) return false;
   return Object.entries(run.runbook.inputs).every(([name, input]) => {

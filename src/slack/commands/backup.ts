@@ -1,4 +1,4 @@
-import type { BackupFacts } from "../../diagnosis/told-backup.ts";
+import type { BackupFacts } from "../../diagnosis/backup-view.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { context, say, type Content } from "../draw/content.ts";

@@ -40,11 +40,11 @@ function whoamiContent(actor: Actor, mayBreakGlass: boolean): Content {
   const source = standing?.source === undefined ? "" : ` (${line(standing.source)})`;
   const has = role === undefined ? "no role" : `the role *${role}*${source}`;
   const member = groups.length === 0 ? "in no group" : `in ${groups.map((group) => code(group, 80)).join(", ")}`;
-  const untold = (standing?.untold ?? []).map((clause) => `:warning: ${escape(clause)}`);
+  const warnings = (standing?.untold ?? []).map((clause) => `:warning: ${escape(clause)}`);
   return {
     text: `You are ${line(name, 80)}, with ${role ?? "no role"}`,
     blocks: [
-      section([`You are *${line(name, 80)}* (${code(id, 120)}) with ${has}, ${member}.`, ...untold].join("\n")),
+      section([`You are *${line(name, 80)}* (${code(id, 120)}) with ${has}, ${member}.`, ...warnings].join("\n")),
       section(role === undefined ? "You cannot see anything here until you have a role." : may(actor)),
       ...(mayBreakGlass && role !== undefined
         ? [

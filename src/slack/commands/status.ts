@@ -1,4 +1,4 @@
-import type { ToldCluster, ToldNode } from "../../diagnosis/told-cluster.ts";
+import type { ClusterStatusView, NodeStatusView } from "../../diagnosis/status-view.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import type { Bot } from "../bot.ts";
@@ -28,10 +28,10 @@ export const status: Subcommand = {
     if ("refusal" in named) return named.refusal;
     const refusals = readRefusals(bot);
     const found = await Promise.all(
-      named.clusters.map(async ({ name }) => ({ name, told: await insight.cluster(name) })),
+      named.clusters.map(async ({ name }) => ({ name, view: await insight.cluster(name) })),
     );
     const inFull = named.clusters.length <= IN_FULL;
-    const lines = found.flatMap(({ name, told }) => clusterLines(bot, name, told, inFull));
+    const lines = found.flatMap(({ name, view }) => clusterLines(bot, name, view, inFull));
     return draw([...(await refusals), ...lines], { oldest: oldestOf(found), now: clock.now(), externalUrl });
   },
 };
@@ -75,23 +75,23 @@ function draw(lines: readonly (string | Row)[], { oldest, now, externalUrl }: Lo
   return { text: "Status of the clusters", blocks: [...blocks, context(age === "" ? undefined : age)] };
 }
 
-function oldestOf(found: readonly { readonly told: ToldCluster | undefined }[]): Timestamp | undefined {
-  const times = found.flatMap(({ told }) => (told === undefined ? [] : [told.at]));
+function oldestOf(found: readonly { readonly view: ClusterStatusView | undefined }[]): Timestamp | undefined {
+  const times = found.flatMap(({ view }) => (view === undefined ? [] : [view.at]));
   return times.length === 0 ? undefined : Math.min(...times);
 }
 
 function clusterLines(
   bot: Bot,
   name: string,
-  told: ToldCluster | undefined,
+  view: ClusterStatusView | undefined,
   inFull: boolean,
 ): readonly (string | Row)[] {
-  if (told === undefined) return [`${bold(name)} :grey_question: Unknown: could not be checked; see sealwatch's log`];
-  const { problems, doNot, gaps, nodes, firing = [] } = told;
+  if (view === undefined) return [`${bold(name)} :grey_question: Unknown: could not be checked; see sealwatch's log`];
+  const { problems, doNot, gaps, nodes, firing = [] } = view;
   const shown = inFull ? nodes : nodes.filter((node) => !isServing(node));
   return [
-    `${bold(name)} ${clusterState(told)}`,
-    ...upgradeLines(told),
+    `${bold(name)} ${clusterState(view)}`,
+    ...upgradeLines(view),
     ...problems.map((problem) => ({
       fix: fixFor(bot, name, problem),
       lines: [
@@ -105,19 +105,19 @@ function clusterLines(
           lines: [`:bell: *Firing:* ${line(alert.says, LONGEST)}`],
           fix: alert.isOver ? undefined : fixFor(bot, name, alert),
         }))
-      : firingLines(told)),
+      : firingLines(view)),
     ...shown.map(nodeLine),
     ...(inFull && gaps !== undefined ? [`:grey_question: ${line(gaps, LONGEST)}`] : []),
   ];
 }
 
-const SIGNS: Readonly<Partial<Record<ToldNode["state"], string>>> = {
+const SIGNS: Readonly<Partial<Record<NodeStatusView["state"], string>>> = {
   active: ":large_green_circle:",
   standby: ":large_blue_circle:",
   sealed: ":red_circle:",
 };
 
-function nodeLine(node: ToldNode): string {
+function nodeLine(node: NodeStatusView): string {
   const { name, state, word, version, detail } = node;
   const facts = [version, detail].filter((text) => text !== "").join(", ");
   const sign = SIGNS[state] ?? ":black_circle:";

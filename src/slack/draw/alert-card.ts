@@ -160,8 +160,9 @@ function stateWords(group: Incident, state: State, { unknown }: Muting): string 
     return `:grey_question: *May still fire*: began ${time(startsAt)}, ${last}`;
   }
   const muted = firingOf(alerts.filter(({ fingerprint }) => unknown.has(fingerprint)));
-  const untold = muted === 0 ? "" : `, ${muted} not reported`;
-  const counts = alerts.length < 2 ? "" : ` · ${firing - muted} firing${untold}, ${alerts.length - firing} resolved`;
+  const unreported = muted === 0 ? "" : `, ${muted} not reported`;
+  const counts =
+    alerts.length < 2 ? "" : ` · ${firing - muted} firing${unreported}, ${alerts.length - firing} resolved`;
   const calm = isInfo(group) ? " · not urgent" : "";
   if (state === "Firing") return `${firingSign(group)} *Firing* since ${time(startsAt)}${counts}${calm}`;
   const lasted = receivedAt > startsAt ? ` after ${formatDuration(receivedAt - startsAt)}` : "";

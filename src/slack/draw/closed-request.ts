@@ -33,8 +33,8 @@ function endedMessage(run: AnyRun, kind: OpenKind, record: StepRecord | undefine
   const step = record?.id ?? "";
   const text = `${outcomeWords(run, record)} · ${line(record?.title ?? "an earlier step")}`;
   const failure = kind === "stuck" ? briefingOf(run, step).failure?.message : undefined;
-  const told = kind === "manual" && record !== undefined ? keptText(run, record) : (failure ?? "");
-  return { text, blocks: [section(text), ...(told === "" ? [] : [context(runText(run, told, step))])] };
+  const body = kind === "manual" && record !== undefined ? keptText(run, record) : (failure ?? "");
+  return { text, blocks: [section(text), ...(body === "" ? [] : [context(runText(run, body, step))])] };
 }
 
 function outcomeWords(run: AnyRun, record: StepRecord | undefined): string {

@@ -1,4 +1,4 @@
-import type { ToldCluster, ToldNode, ToldProblem } from "../../diagnosis/told-cluster.ts";
+import type { ClusterStatusView, NodeStatusView, ProblemView } from "../../diagnosis/status-view.ts";
 import { bold, line } from "./mrkdwn.ts";
 
 const SHOWN_PROBLEMS = 3;
@@ -17,36 +17,36 @@ export function clusterState({
   condition,
   state,
   serves,
-}: Pick<ToldCluster, "condition" | "state" | "serves">): string {
+}: Pick<ClusterStatusView, "condition" | "state" | "serves">): string {
   return `${SIGNS[condition]} ${serves ? line(state) : bold(state)}`;
 }
 
 /** Leave the detail out of messages that are kept up to date: its numbers change all the time, each causing an edit. */
-export function problemLine({ severity, says, detail }: ToldProblem, withDetail = false): string {
+export function problemLine({ severity, says, detail }: ProblemView, withDetail = false): string {
   const sign = severity === "critical" ? ":rotating_light:" : ":warning:";
   return `${sign} ${line(withDetail && detail !== undefined ? `${says} (${detail})` : says, LONGEST)}`;
 }
 
 /** Names only: the numbers in a summary change all the time. */
-export function firingLines({ firingNames: names = [] }: ToldCluster): readonly string[] {
+export function firingLines({ firingNames: names = [] }: ClusterStatusView): readonly string[] {
   return names.length === 0 ? [] : [`:bell: Firing: ${line(names.join(", "), LONGEST)}`];
 }
 
-export function upgradeLines({ upgrade }: ToldCluster): readonly string[] {
+export function upgradeLines({ upgrade }: ClusterStatusView): readonly string[] {
   return upgrade === undefined ? [] : [`:mega: ${line(upgrade, LONGEST)}`];
 }
 
 /** A cluster's state, its first problems, and its nodes. */
-export function clusterWords(told: ToldCluster): string {
-  const { problems, nodes } = told;
+export function clusterWords(view: ClusterStatusView): string {
+  const { problems, nodes } = view;
   const left = problems.length - SHOWN_PROBLEMS;
   const shown = nodes.toSorted((first, second) => weight(second) - weight(first)).slice(0, SHOWN_NODES);
   const more = nodes.length > shown.length ? [`and ${nodes.length - shown.length} more`] : [];
   return [
-    clusterState(told),
+    clusterState(view),
     ...problems.slice(0, SHOWN_PROBLEMS).map((problem) => problemLine(problem)),
     ...(left > 0 ? [`and ${left} more`] : []),
-    ...firingLines(told),
+    ...firingLines(view),
     [...shown.map(nodeWords), ...more].join(", "),
   ]
     .filter((text) => text !== "")
@@ -54,17 +54,17 @@ export function clusterWords(told: ToldCluster): string {
 }
 
 /** True if the node is active or could take over. */
-export function isServing({ state }: Pick<ToldNode, "state">): boolean {
+export function isServing({ state }: Pick<NodeStatusView, "state">): boolean {
   return state === "active" || state === "standby";
 }
 
 /** Nodes with a problem come first, then the active one. */
-function weight({ state }: ToldNode): number {
+function weight({ state }: NodeStatusView): number {
   if (state === "active") return 1;
   return state === "standby" ? 0 : 2;
 }
 
-function nodeWords(node: ToldNode): string {
+function nodeWords(node: NodeStatusView): string {
   const { name, word, state, detail } = node;
   if (isServing(node)) return `${line(name, 60)} ${word}`;
   return `${line(name, 60)} *${word}*${state === "sealed" ? ` (${line(detail, 100)})` : ""}`;

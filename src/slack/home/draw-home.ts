@@ -1,4 +1,4 @@
-import type { BackupFacts } from "../../diagnosis/told-backup.ts";
+import type { BackupFacts } from "../../diagnosis/backup-view.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { covers, type Actor } from "../../people/access/person.ts";
@@ -67,13 +67,15 @@ function gatesOf({ actor, state, now }: HomePage): readonly Block[] {
 export function drawWithoutRole(actor: Actor, slackId: string, askWhom: readonly string[]): readonly Block[] {
   const who = mentions(askWhom.slice(0, 5));
   const ask = who === "" ? "whoever maintains sealwatch's configuration" : who;
-  const untold = actor.standing?.untold ?? [];
+  const lookupFailures = actor.standing?.untold ?? [];
   return [
     header("You have no role here yet"),
     section(
       `sealwatch watches Vault and walks people through repairs. To see anything you need a role: ask ${ask} to add you to \`access\`, with your member id ${code(slackId)}.`,
     ),
-    ...(untold.length === 0 ? [] : [section(`:warning: This may be incomplete: ${line(untold.join("; "), 1000)}.`)]),
+    ...(lookupFailures.length === 0
+      ? []
+      : [section(`:warning: This may be incomplete: ${line(lookupFailures.join("; "), 1000)}.`)]),
   ];
 }
 
@@ -162,19 +164,19 @@ function phaseWords(phase: string): string {
 
 /** Clusters with problems come first, each with its worst problem. */
 function clusterLines(clusters: HomeState["clusters"]): readonly string[] {
-  const isWell = ({ told }: HomeState["clusters"][number]): boolean =>
-    told?.serves === true && told.problems.length === 0 && told.isAlerting !== true;
-  return [...clusters.filter((each) => !isWell(each)), ...clusters.filter(isWell)].map(({ name, told }) => {
-    if (told === undefined) return `:grey_question: ${bold(name)} its state is unknown`;
-    const [worst, ...others] = told.problems;
-    const leader = told.nodes.find(({ state }) => state === "active");
+  const isWell = ({ view }: HomeState["clusters"][number]): boolean =>
+    view?.serves === true && view.problems.length === 0 && view.isAlerting !== true;
+  return [...clusters.filter((each) => !isWell(each)), ...clusters.filter(isWell)].map(({ name, view }) => {
+    if (view === undefined) return `:grey_question: ${bold(name)} its state is unknown`;
+    const [worst, ...others] = view.problems;
+    const leader = view.nodes.find(({ state }) => state === "active");
     return [
-      `${bold(name)} ${clusterState(told)}${leader === undefined ? "" : ` · ${code(leader.name, 80)} is active`}`,
+      `${bold(name)} ${clusterState(view)}${leader === undefined ? "" : ` · ${code(leader.name, 80)} is active`}`,
       ...(worst === undefined
         ? []
         : [`${problemLine(worst)}${others.length > 0 ? ` · and ${others.length} more` : ""}`]),
-      ...firingLines(told),
-      ...upgradeLines(told),
+      ...firingLines(view),
+      ...upgradeLines(view),
     ].join("\n");
   });
 }

@@ -1,5 +1,5 @@
-import type { BackupFacts } from "../../diagnosis/told-backup.ts";
-import type { ToldCluster } from "../../diagnosis/told-cluster.ts";
+import type { BackupFacts } from "../../diagnosis/backup-view.ts";
+import type { ClusterStatusView } from "../../diagnosis/status-view.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { covers, type Actor, type Role } from "../../people/access/person.ts";
 import { whyNotApprove } from "../../runs/engine/decide-vote.ts";
@@ -24,7 +24,7 @@ export type HomeState = {
   readonly open: readonly ListedRun[];
   /** The open runs that wait for people: those at a gate first, and within each kind the oldest first. */
   readonly waiting: readonly WaitingRun[];
-  readonly clusters: readonly { readonly name: string; readonly told: ToldCluster | undefined }[];
+  readonly clusters: readonly { readonly name: string; readonly view: ClusterStatusView | undefined }[];
   readonly backups: readonly BackupFacts[];
   readonly drills: readonly DrillFacts[];
   /** One line (mrkdwn) for each channel in which Slack refuses our messages. */
@@ -44,7 +44,7 @@ export async function readHomeState(reader: HomeReader): Promise<HomeState> {
   const { runs, insight, clusters } = reader;
   const [open, facts, backups, drills, refusals] = await Promise.all([
     runs.summaries({ open: true, limit: OPEN_RUNS }),
-    Promise.all(clusters.map(async ({ name }) => ({ name, told: await insight.cluster(name) }))),
+    Promise.all(clusters.map(async ({ name }) => ({ name, view: await insight.cluster(name) }))),
     insight.backups(),
     insight.drills(),
     refusalLines(reader.messages, reader.clock.now()),

@@ -56,13 +56,13 @@ type Counted = <T>(method: string, call: () => Promise<T>) => Promise<T>;
 function counting(observer: SlackObserver, clock: Clock): Counted {
   return async (method, call) => {
     const from = clock.now();
-    const tell = (result: CallResult): void => observer.called(method, result, (clock.now() - from) / 1000);
+    const report = (result: CallResult): void => observer.called(method, result, (clock.now() - from) / 1000);
     try {
       const answer = await call();
-      tell("ok");
+      report("ok");
       return answer;
     } catch (error) {
-      tell(resultOf(error));
+      report(resultOf(error));
       throw error;
     }
   };

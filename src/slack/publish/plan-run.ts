@@ -1,4 +1,4 @@
-import type { ToldCluster } from "../../diagnosis/told-cluster.ts";
+import type { ClusterStatusView } from "../../diagnosis/status-view.ts";
 import type { Clock, Timestamp } from "../../lib/clock.ts";
 import type { Logger } from "../../lib/logger.ts";
 import type { Gate, OpenRun } from "../../runs/engine/run.ts";
@@ -127,7 +127,7 @@ export type RunDrawing = Pick<RunContext, "externalUrl" | "steps" | "memberOf" |
   readonly approversOf: (run: OpenRun, gate: Gate) => Promise<Approvers>;
   /** Whether one person may bypass a gate at this moment; default: no. */
   readonly breakGlass?: () => boolean;
-  readonly facts: (cluster: string) => Promise<ToldCluster | undefined>;
+  readonly facts: (cluster: string) => Promise<ClusterStatusView | undefined>;
   readonly waits: Omit<WaitWords, "postedAt" | "linkOf">;
   readonly permalink: (channel: string, ts: string) => Promise<string>;
   readonly clock: Clock;
@@ -226,8 +226,8 @@ export function createFacts({
   insight,
   clock,
   delay,
-}: FactsOptions): (cluster: string) => Promise<ToldCluster | undefined> {
-  const known = new Map<string, { readonly facts: ToldCluster | undefined; readonly at: Timestamp }>();
+}: FactsOptions): (cluster: string) => Promise<ClusterStatusView | undefined> {
+  const known = new Map<string, { readonly facts: ClusterStatusView | undefined; readonly at: Timestamp }>();
   const read = async (cluster: string): Promise<void> => {
     const facts = await insight.cluster(cluster).catch(() => undefined);
     known.set(cluster, { facts: facts ?? known.get(cluster)?.facts, at: clock.now() });

@@ -9,7 +9,7 @@ import { isLeftBehind, lookUp, refusalOf, sendFitting, type Sender, type SentFor
 type Posting = { readonly batch: readonly Wanted[]; readonly thread: Thread };
 
 /**
- * Posts missing messages without posting any twice. The store is told before the post, so a record without a ts means
+ * Posts missing messages without posting any twice. A record is stored before the post, so a record without a ts means
  * that an earlier attempt may have succeeded; such a message is looked up in Slack first. Does nothing if one of them
  * has been posted since it was planned, as several plans may contain it. Throws what the Web API client throws.
  */

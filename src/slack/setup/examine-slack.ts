@@ -12,7 +12,7 @@ export type Answered<T> =
   { readonly value: T } | { readonly error: string; readonly unclear: boolean; readonly needed?: string };
 
 /** The answer of the `SlackDirectory`, or why it failed. */
-export type Told<T> = { readonly value: T } | { readonly failure: Failure };
+export type DirectoryResult<T> = { readonly value: T } | { readonly failure: Failure };
 
 export type TokenHolder = {
   readonly team: string;
@@ -33,8 +33,8 @@ export type SlackExam = {
   /** Undefined in HTTP mode. */
   readonly connection: Answered<undefined> | undefined;
   readonly channels: ReadonlyMap<string, Answered<undefined>>;
-  readonly userGroups: ReadonlyMap<string, Told<number>>;
-  readonly people: ReadonlyMap<string, Told<SlackAccount>>;
+  readonly userGroups: ReadonlyMap<string, DirectoryResult<number>>;
+  readonly people: ReadonlyMap<string, DirectoryResult<SlackAccount>>;
   /** Undefined without a deletion token. */
   readonly deletion: Answered<TokenHolder> | undefined;
 };
@@ -66,8 +66,11 @@ export async function examineSlack(questions: SlackQuestions): Promise<SlackExam
     appToken === undefined ? undefined : openConnection(open(appToken)),
     deletionToken === undefined ? undefined : readHolder(open(deletionToken)),
     eachOf(questions.channels, async (id) => await readChannel(client, id)),
-    eachOf(questions.userGroups, async (group) => await told(async () => (await directory.members(group)).length)),
-    eachOf(questions.people, async (id) => await told(async () => await directory.account(id))),
+    eachOf(
+      questions.userGroups,
+      async (group) => await tryDirectory(async () => (await directory.members(group)).length),
+    ),
+    eachOf(questions.people, async (id) => await tryDirectory(async () => await directory.account(id))),
   ]);
   return { bot, connection, deletion, channels, userGroups, people };
 }
@@ -134,7 +137,7 @@ function neededScope(error: unknown): string | undefined {
   return needed;
 }
 
-async function told<T>(ask: () => Promise<T>): Promise<Told<T>> {
+async function tryDirectory<T>(ask: () => Promise<T>): Promise<DirectoryResult<T>> {
   try {
     return { value: await ask() };
   } catch (error) {

@@ -120,7 +120,7 @@ function fits(accepts: Accepts, { matchers }: Silence, labels: AlertFact["labels
   return matchers.every((each) => accepts(each, Object.hasOwn(labels, each.name) ? (labels[each.name] ?? "") : ""));
 }
 
-/** Has the channel told, once. */
+/** Queues the notice for the channel, once. */
 export async function announce(
   { messages, records, outbox, clock }: SilencingBot,
   notice: SilenceNotice,

@@ -60,14 +60,14 @@ function createOwnerWarning(
   { labelSelector }: KubernetesQuestion,
   { logger }: DiscoveryWorld,
 ): (pods: readonly Pod[]) => void {
-  let told = "";
+  let lastWarning = "";
   return (pods) => {
     const owners = [...new Set(pods.flatMap(({ statefulSet }) => statefulSet ?? []))].sort();
-    if (owners.length < 2 || owners.join(", ") === told) return;
-    told = owners.join(", ");
+    if (owners.length < 2 || owners.join(", ") === lastWarning) return;
+    lastWarning = owners.join(", ");
     logger.warn("the discovered pods may belong to several clusters", {
       why:
-        `the labels ${labelSelector} match pods of the StatefulSets ${told}; unless these form one cluster, ` +
+        `the labels ${labelSelector} match pods of the StatefulSets ${lastWarning}; unless these form one cluster, ` +
         "set kubernetes.statefulSet, or add app.kubernetes.io/instance=RELEASE to discovery.labelSelector",
     });
   };

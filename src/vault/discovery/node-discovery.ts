@@ -104,7 +104,7 @@ export function createHeldNodes({ clock, logger }: { readonly clock: Clock; read
   let held: readonly DiscoveredNode[] = [];
   let lastSuccessAt: Timestamp | undefined;
   let trouble: string | undefined;
-  let toldWhyNone: string | undefined;
+  let loggedWhyNone: string | undefined;
   return {
     nodes: () => held,
     status: () => ({ stale: trouble !== undefined || lastSuccessAt === undefined, lastSuccessAt }),
@@ -113,8 +113,8 @@ export function createHeldNodes({ clock, logger }: { readonly clock: Clock; read
       if (trouble !== undefined) logger.info("node discovery works again");
       trouble = undefined;
       const why = nodes.every(({ missing }) => missing !== undefined) ? whyNone : undefined;
-      if (why !== undefined && why !== toldWhyNone) logger.warn("no node was found", { why });
-      toldWhyNone = why;
+      if (why !== undefined && why !== loggedWhyNone) logger.warn("no node was found", { why });
+      loggedWhyNone = why;
       if (isDeepStrictEqual(nodes, held)) return;
       held = nodes;
       const names = nodes.map(({ name, missing }) => (missing === undefined ? name : `${name} (missing)`));

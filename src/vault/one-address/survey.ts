@@ -56,12 +56,12 @@ export async function survey(
   const size = listing.peers.length + away.length;
   const self = rotates ? undefined : size === 1 ? listing.peers[0]?.name : findSelf(entry, listing, said);
   const removed = listing.hasRaft ? withoutNames(known, listing.peers).slice(0, MOST_NODES) : [];
-  const told = { address: entry.address, hasRaft: listing.hasRaft, size, self, removed };
-  if (expectedNodes === 1 || size > MOST_NODES) return { ...told, peers: [] };
+  const base = { address: entry.address, hasRaft: listing.hasRaft, size, self, removed };
+  if (expectedNodes === 1 || size > MOST_NODES) return { ...base, peers: [] };
   const others = listing.peers.filter(({ name }) => name !== self);
   const found = await Promise.all(others.map(async (peer) => await locate(surveying, peer, known)));
   const isHidden = others.some(({ isHeard }, index) => isHeard && found[index] === undefined);
-  return { ...told, peers: isHidden ? [] : [...found.filter((peer) => peer !== undefined), ...away] };
+  return { ...base, peers: isHidden ? [] : [...found.filter((peer) => peer !== undefined), ...away] };
 }
 
 export function withoutNames(peers: readonly Peer[], others: readonly Pick<Peer, "name">[]): readonly Peer[] {

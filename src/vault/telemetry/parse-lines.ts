@@ -25,7 +25,7 @@ export type LineReceiver = {
 const VALUE = String.raw`"[ !#-\[\]-~]*"`;
 const NOT_RESERVED = "(?!__|vault_)";
 
-/** What follows a sample's name. It adds one group to an expression, and must be told that group's number. */
+/** What follows a sample's name. It adds one group to an expression, and needs that group's number. */
 function labelsAndValue(group: number): string {
   const notRepeated = String.raw`(?!(?:,\w+=${VALUE})*,${`\\${group}`}=)`;
   const label = String.raw`${NOT_RESERVED}([a-zA-Z_]\w*)=${VALUE}(?:(?=\})|${notRepeated},(?=\w))`;

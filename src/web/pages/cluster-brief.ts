@@ -1,4 +1,4 @@
-import type { ToldCluster, ToldProblem } from "../../diagnosis/told-cluster.ts";
+import type { ClusterStatusView, ProblemView } from "../../diagnosis/status-view.ts";
 import { html, type Html } from "../../lib/html.ts";
 import type { Remedy } from "../../lib/remedy.ts";
 import { runbookLink, stateChip, summaryOf, type ShownCluster } from "./cluster-panel.ts";
@@ -8,19 +8,19 @@ type Brief = { readonly state: Html; readonly advice: Html | false; readonly for
 
 type Subject = { readonly runbook: string; readonly node: string | undefined };
 
-const WORST_FIRST: readonly ToldCluster["condition"][] = ["Down", "Degraded", "Unknown", "Healthy"];
+const WORST_FIRST: readonly ClusterStatusView["condition"][] = ["Down", "Degraded", "Unknown", "Healthy"];
 const MOST_CLUSTERS = 3;
 
 /** For the top of a runbook's page: the clusters' conditions, and one problem of the worst with its advice. */
 export function clusterBrief(clusters: readonly ShownCluster[], { mayRead }: Reader, subject: Subject): Brief {
   const all = clusters
-    .map(({ told }) => (mayRead ? told : summaryOf(told)))
+    .map(({ view }) => (mayRead ? view : summaryOf(view)))
     .toSorted((left, right) => WORST_FIRST.indexOf(left.condition) - WORST_FIRST.indexOf(right.condition));
   const [worst] = all;
   if (worst === undefined) return { state: html``, advice: false, forbidden: [] };
   const problem = mainProblem(worst, subject);
   const { cluster, doNot, prohibitions, problems, upgrade } = worst;
-  const state = html`<p id="state">${all.slice(0, MOST_CLUSTERS).map((told) => html`<b>${told.cluster}</b> ${stateChip(told)} `)}${all.length > MOST_CLUSTERS && `and ${all.length - MOST_CLUSTERS} more`}</p>
+  const state = html`<p id="state">${all.slice(0, MOST_CLUSTERS).map((view) => html`<b>${view.cluster}</b> ${stateChip(view)} `)}${all.length > MOST_CLUSTERS && `and ${all.length - MOST_CLUSTERS} more`}</p>
     ${problem && html`<p><b>${inline(problem.says)}</b>${problem.runbook !== subject.runbook && runbookLink(problem, cluster)}${problems.length > 1 && html` <span class="soft">And ${problems.length - 1} more below.</span>`}</p>`}
     ${upgrade !== undefined && html`<p>${upgrade}</p>`}`;
   // With several prohibitions, their reasons would fill the screen. The list of all problems has them.
@@ -34,12 +34,12 @@ export function clusterBrief(clusters: readonly ShownCluster[], { mayRead }: Rea
 /** These bring a node back with the data that it has. */
 const KEEP_DATA: readonly Remedy[] = ["start", "restart", "unseal"];
 
-function forbiddenRemedies({ prohibitions, hasOldData }: ToldCluster): readonly Remedy[] {
+function forbiddenRemedies({ prohibitions, hasOldData }: ClusterStatusView): readonly Remedy[] {
   return [...prohibitions.flatMap(({ remedies }) => remedies), ...(hasOldData === true ? KEEP_DATA : [])];
 }
 
 /** The page's own problem, unless the cluster was sealed on purpose or another problem is more severe. */
-function mainProblem({ problems, condition }: ToldCluster, { runbook, node }: Subject): ToldProblem | undefined {
+function mainProblem({ problems, condition }: ClusterStatusView, { runbook, node }: Subject): ProblemView | undefined {
   const [first] = problems;
   if (first?.runbook === "reopen-after-seal") return first;
   const own = problems.filter((each) => each.runbook === runbook && each.severity === first?.severity);

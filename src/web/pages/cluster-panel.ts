@@ -1,17 +1,17 @@
-import type { ToldCluster, ToldNode, ToldProblem } from "../../diagnosis/told-cluster.ts";
+import type { ClusterStatusView, NodeStatusView, ProblemView } from "../../diagnosis/status-view.ts";
 import { html, type Html } from "../../lib/html.ts";
 import type { Measures } from "../sources.ts";
 import { measuresPanel } from "./measures.ts";
 import { clockTag, inline, type Reader } from "./text.ts";
 
-export type ShownCluster = { readonly told: ToldCluster; readonly measures: Measures | undefined };
+export type ShownCluster = { readonly view: ClusterStatusView; readonly measures: Measures | undefined };
 
 /** `marked` is the node to highlight. */
-export function clusterPanel({ told, measures }: ShownCluster, reader: Reader, marked?: string): Html {
-  const shown = reader.mayRead ? told : summaryOf(told);
+export function clusterPanel({ view, measures }: ShownCluster, reader: Reader, marked?: string): Html {
+  const shown = reader.mayRead ? view : summaryOf(view);
   const { cluster, problems, doNot, gaps, unknown, nodes, at, upgrade, notChecked = "" } = shown;
   const alerts = shown.firingNames ?? [];
-  return html`<p>${stateChip(told)}</p>
+  return html`<p>${stateChip(view)}</p>
     ${upgrade !== undefined && html`<p><b>${upgrade}</b></p>`}
     ${problems.map((problem) => problemText(problem, cluster))}
     ${doNot.map((line) => html`<p>${inline(line)}</p>`)}
@@ -24,38 +24,38 @@ export function clusterPanel({ told, measures }: ShownCluster, reader: Reader, m
 
 const TONES = { Healthy: "ok", Degraded: "warn", Down: "bad", Unknown: "idle" } as const;
 
-export function stateChip({ condition, state }: ToldCluster): Html {
+export function stateChip({ condition, state }: ClusterStatusView): Html {
   return html`<span class="chip ${TONES[condition]}">${condition}</span>${state.slice(condition.length)}`;
 }
 
 /** Without addresses, versions and error messages. Most warnings are left out: they may name a version with a known hole. */
-export function summaryOf(told: ToldCluster): ToldCluster {
+export function summaryOf(view: ClusterStatusView): ClusterStatusView {
   return {
-    ...told,
-    problems: told.problems
+    ...view,
+    problems: view.problems
       .filter(({ severity, runbook }) => severity === "critical" || runbook === "sealed-node")
       .map((problem) => ({ ...problem, ...problem.general, detail: undefined })),
-    upgrade: told.upgrade && "Upgrade in progress.",
+    upgrade: view.upgrade && "Upgrade in progress.",
     firingNames: [],
     notChecked: "",
-    gaps: told.unknown.length === 0 ? undefined : "Some problems could not be checked.",
+    gaps: view.unknown.length === 0 ? undefined : "Some problems could not be checked.",
     unknown: ["Sign in to see which."],
-    nodes: told.nodes.map((node) => ({ ...node, address: "", version: "", detail: "" })),
+    nodes: view.nodes.map((node) => ({ ...node, address: "", version: "", detail: "" })),
   };
 }
 
-export function runbookLink({ node, runbook }: ToldProblem, cluster: string): Html | false {
+export function runbookLink({ node, runbook }: ProblemView, cluster: string): Html | false {
   const query = new URLSearchParams({ cluster, ...(node === undefined ? {} : { node }) }).toString();
   return runbook !== undefined && html` <a href="/runbooks/${encodeURIComponent(runbook)}?${query}">Runbook</a>`;
 }
 
-function problemText(problem: ToldProblem, cluster: string): Html {
+function problemText(problem: ProblemView, cluster: string): Html {
   const { says, detail, age, helps } = problem;
   const link = runbookLink(problem, cluster);
   return html`<p><b>${inline(says)}</b> <span class="soft">${detail !== undefined && html`${inline(detail)}, `}${age}</span><br />${inline(helps)}${link}</p>`;
 }
 
-function nodeRow({ name, address, state, word, detail, version }: ToldNode, marked: boolean): Html {
+function nodeRow({ name, address, state, word, detail, version }: NodeStatusView, marked: boolean): Html {
   const tone = state === "active" || state === "standby" ? "ok" : "bad";
   return html`<li ${marked && html`class="now"`}>
     <div class="row"><b>${name}</b><span class="chip ${tone}">${word}</span>

@@ -24,8 +24,8 @@ type IndexContent = {
 /** For a wall and for the first look of the person on call, so the clusters that are not well come first. */
 export function indexPage(content: IndexContent, reader: Reader): Page {
   const { alerts, open, finished, runbooks, files, leftOut, troubles } = content;
-  const clusters = content.clusters.toSorted((left, right) => Number(left.told.serves) - Number(right.told.serves));
-  const unwell = clusters.filter(({ told }) => !told.serves).map(({ told }) => `${told.condition}: ${told.cluster}`);
+  const clusters = content.clusters.toSorted((left, right) => Number(left.view.serves) - Number(right.view.serves));
+  const unwell = clusters.filter(({ view }) => !view.serves).map(({ view }) => `${view.condition}: ${view.cluster}`);
   const own = reader.mayRead
     ? html`${troubles.length > 0 && troubleSection(troubles)}${leftOut.map(leftOutSection)}`
     : troubles.length + leftOut.length > 0 &&
@@ -33,7 +33,7 @@ export function indexPage(content: IndexContent, reader: Reader): Page {
   const body = html`<h1>Overview</h1>
     ${own}
     <div class="wall">${alertSection(alerts, reader)}${runSection("Open runs", open, reader)}</div>
-    <div class="wall">${clusters.map((shown) => html`<section ${!shown.told.serves && html`class="alarm"`}><h2>Cluster ${shown.told.cluster}</h2>${clusterPanel(shown, reader)}</section>`)}</div>
+    <div class="wall">${clusters.map((shown) => html`<section ${!shown.view.serves && html`class="alarm"`}><h2>Cluster ${shown.view.cluster}</h2>${clusterPanel(shown, reader)}</section>`)}</div>
     <div class="wall"><section><h2>Runbooks</h2>${files?.isLoaded() === false && html`<p class="soft">They are not loaded yet.</p>`}
       <ul class="rows">${reader.mayRead && (files?.broken() ?? []).map(brokenRow)}${runbooks.map(runbookRow)}</ul></section>
     ${runSection("Finished runs", finished, reader)}</div>`;

@@ -4,7 +4,7 @@ import { cleanText } from "../../runbook/formatting.ts";
 import { flatten, isFolded, type Flow, type FlowStep, type FlowText } from "../../runs/engine/flow.ts";
 import { inline, prose } from "./text.ts";
 
-/** The sections of a runbook's page that tell its flow. Each step's texts are folded away. */
+/** The sections of a runbook's page that describe its flow. Each step's texts are collapsed. */
 export function flowSections({ summary, steps, names, ends, onAbort }: Flow): Html {
   const meanings = names.map(({ name, means }) => html`<dt><code>${name}</code></dt><dd>${inline(means)}</dd>`);
   return html`<section><h2>Steps</h2><p>${summary.join(" ")}</p>${stepList(explainedOnce(steps, new Set()))}

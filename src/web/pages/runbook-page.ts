@@ -37,7 +37,7 @@ export function runbookPage({ start, flow, clusters, open, past }: RunbookConten
     ${brief.advice === false ? gist(runbook.meaning) : brief.advice}
     ${reader.mayRead && shortProcedure(start, flow, brief.forbidden)}
     ${fold("Meaning, impact and escalation", about(runbook))}
-    ${fold("Nodes and all problems", html`${clusters.map((shown) => html`<section><h2>Cluster ${shown.told.cluster} now</h2>${clusterPanel(shown, reader, marked)}</section>`)}`)}
+    ${fold("Nodes and all problems", html`${clusters.map((shown) => html`<section><h2>Cluster ${shown.view.cluster} now</h2>${clusterPanel(shown, reader, marked)}</section>`)}`)}
     ${fold("Runs", html`${runSection("Open runs", open, reader)}${runSection("Past runs", past, reader)}`)}
     ${reader.mayRead && fold("All steps", procedure(runbook, flow))}`;
   return { title: runbook.title, body, ...(refusal !== undefined && { status: 409 }) };

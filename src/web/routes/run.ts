@@ -28,7 +28,7 @@ export function showRuns(web: Web): RequestHandler {
       from: Math.max(0, Number(from) || 0),
     };
     const titleOf = (id: string): string => web.catalog().get(id)?.runbook.title ?? id;
-    // A summary does not tell a run that sealed its cluster from one that fixed it.
+    // A summary does not distinguish a run that sealed its cluster from one that fixed it.
     const stateOf = async ({ id, summary: { state } }: ListedRun): Promise<string> => {
       const loaded = state === "resolved" ? await web.runs.get(id).catch(() => undefined) : undefined;
       return loaded === undefined ? state : shownState(loaded.run);
@@ -50,7 +50,7 @@ export function showRun(web: Web): RequestHandler<Params> {
 
 type Shown = Params & { readonly wasOpen?: boolean; readonly refusal?: Refusal };
 
-async function sendRun(web: Web, response: Response, { id, ...told }: Shown): Promise<void> {
+async function sendRun(web: Web, response: Response, { id, ...notices }: Shown): Promise<void> {
   const loaded = await web.runs.get(id);
   if (loaded === undefined) {
     const latest = await web.runs.summaries({ limit: MAX_RUNS });
@@ -59,11 +59,11 @@ async function sendRun(web: Web, response: Response, { id, ...told }: Shown): Pr
   const { mayRead, person, signIn } = visitorOf(response);
   const now = web.clock.now();
   if (!mayRead)
-    return sendPage(response, { ...briefRunPage(shownRun(loaded), now), ...(told.refusal && { status: 403 }) });
+    return sendPage(response, { ...briefRunPage(shownRun(loaded), now), ...(notices.refusal && { status: 403 }) });
   const { run } = loaded;
   const atGate = run.status === "open" && run.phase.name === "gate";
   const around = {
-    ...told,
+    ...notices,
     ...(await surroundingsOf(web, run)),
     now,
     actor: person?.actor,

@@ -33,9 +33,12 @@ async function sendRunbook(web: Web, response: Response, { id, given, refusal }:
   const entry = web.catalog().get(id);
   if (entry === undefined) {
     const why = whyMissing(id, web.files);
-    const told = visitor.mayRead ? why : "it is broken, or not loaded yet";
+    const reason = visitor.mayRead ? why : "it is broken, or not loaded yet";
     const missing = notFoundPage({ kind: "runbook", name: id, known: [...web.catalog().keys()] });
-    return sendPage(response, why === undefined ? missing : notNowPage(told ?? why, "This runbook cannot be started"));
+    return sendPage(
+      response,
+      why === undefined ? missing : notNowPage(reason ?? why, "This runbook cannot be started"),
+    );
   }
   const known = web.clusters();
   const prepared = prepareStart(entry.runbook, given, known);

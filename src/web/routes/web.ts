@@ -30,8 +30,8 @@ export type Web = WebOptions & { readonly logger: Logger };
 export const MAX_RUNS = 50;
 
 export async function readCluster({ look, measure }: Web, cluster: VaultCluster): Promise<ShownCluster> {
-  const told = await look(cluster);
-  return { told, measures: await measure?.(cluster, told) };
+  const view = await look(cluster);
+  return { view, measures: await measure?.(cluster, view) };
 }
 
 /** If the store fails, a page must still show the clusters. */

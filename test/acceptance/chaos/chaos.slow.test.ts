@@ -43,9 +43,9 @@ describeWith(["postgresql"], "two processes on PostgreSQL, killed again and agai
       await using town = await createTown(postgresql, vault);
       await town.untilKilled(KILLS);
       await town.untilAllEnded();
-      const told = await town.judge();
+      const result = await town.judge();
       process.stdout.write(`${town.summary()}\n`);
-      expect(told).toEqual({
+      expect(result).toEqual({
         repeated: [],
         lost: [],
         brokenChains: [],
@@ -287,7 +287,7 @@ class TownState {
     return verdict;
   }
 
-  /** How long an attempt of a dead process stood before it was told done, not done or unknown. */
+  /** How long a dead process's attempt stayed open before it was recorded as done, not done or unknown. */
   #slowest(events: readonly RunEvent[]): number {
     let worst = 0;
     let attempted = 0;

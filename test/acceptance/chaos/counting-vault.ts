@@ -9,7 +9,7 @@ export type CountingVault = AsyncDisposable & {
   readonly url: string;
   /** How often each peer's removal arrived. */
   readonly arrived: ReadonlyMap<string, number>;
-  /** Lets the next calls have another fate; `kill` is told the holder that is to die. */
+  /** Decides the outcome of the next calls; `kill` receives the holder that is to die. */
   decide: (peer: string) => CallFate;
   kill: (holder: string) => void;
 };

@@ -87,7 +87,7 @@ describeWith(["postgresql"], "processes that are suspended on PostgreSQL", () =>
 
     const third = run();
     const thirdHolder = await third.begun;
-    const told: Record<string, number> = {};
+    const counts: Record<string, number> = {};
     for (const runId of [before, during]) {
       await untilPhase(store, runId, "gate", 90_000);
       const events = await eventsOf(store, runId);
@@ -96,7 +96,7 @@ describeWith(["postgresql"], "processes that are suspended on PostgreSQL", () =>
       expect(timeOf(events, "DriverChanged") - attempted).toBeGreaterThan(LEASE_MS - BEAT_MS);
       const classified = timeOf(events, "PlanRequested") - attempted;
       expect(classified).toBeLessThanOrEqual(CLASSIFIED_WITHIN_MS);
-      told[runId === before ? "before its call" : "in its call"] = classified;
+      counts[runId === before ? "before its call" : "in its call"] = classified;
     }
     expect([vault.arrived.get("c0"), vault.arrived.get("c1")]).toEqual([undefined, 1]);
 
@@ -126,7 +126,9 @@ describeWith(["postgresql"], "processes that are suspended on PostgreSQL", () =>
       expect(attempts).toEqual([runId === before ? firstHolder : secondHolder, thirdHolder]);
       expect(await store.runs.verify(runId)).toBeUndefined();
     }
-    const seconds = Object.entries(told).map(([what, ms]) => `stopped ${what}: told after ${(ms / 1000).toFixed(1)} s`);
+    const seconds = Object.entries(counts).map(
+      ([what, ms]) => `stopped ${what}: told after ${(ms / 1000).toFixed(1)} s`,
+    );
     process.stdout.write(`suspended: ${seconds.join(", ")}\n`);
   });
 });

@@ -152,13 +152,13 @@ type Press = Omit<Question, "id"> & { readonly who: Who; readonly clicked: () =>
 async function press(world: RollingWorld, { who, message, action, value, clicked }: Press): Promise<Pressed["seen"]> {
   const { slack } = world;
   const { runId, what } = readValue(value);
-  const told = refusalsFor(world, who);
+  const refusalCount = refusalsFor(world, who);
   const click = send(world, async () => await slack.as(MEMBERS[who]).click(message, action, value));
   clicked();
   const { outcome } = await click;
   if (outcome !== "acked") return `Slack said of the click: ${outcome}`;
-  if (action !== ACTIONS.confirmGate) return await outcomeOf(world, { who, runId, what, told });
-  const form = await formOf(world, who, told);
+  if (action !== ACTIONS.confirmGate) return await outcomeOf(world, { who, runId, what, told: refusalCount });
+  const form = await formOf(world, who, refusalCount);
   if (typeof form === "string") return form;
   await delay(READ_MS);
   const values = { [BLOCKS.phrase]: await clusterOf(world, runId) };
@@ -170,29 +170,32 @@ async function press(world: RollingWorld, { who, message, action, value, clicked
     return "told";
   }
   if (submitted.outcome !== "closed") return `Slack said of the form: ${submitted.outcome}`;
-  return await outcomeOf(world, { who, runId, what, told });
+  return await outcomeOf(world, { who, runId, what, told: refusalCount });
 }
 
 type Asked = { readonly who: Who; readonly runId: string; readonly what: string; readonly told: number };
 
 /** Waits for what a person sees of a click: that the run took it, or a sentence. */
-async function outcomeOf(world: RollingWorld, { who, runId, what, told }: Asked): Promise<Pressed["seen"]> {
+async function outcomeOf(
+  world: RollingWorld,
+  { who, runId, what, told: refusalCount }: Asked,
+): Promise<Pressed["seen"]> {
   const look = async (): Promise<"done" | "told" | undefined> => {
     const events = (await world.store.runs.read(runId)).map(({ event }) => event);
     if (transitionsOf(events).some((each) => each.what === what && each.who === who)) return "done";
-    return refusalsFor(world, who) > told ? "told" : undefined;
+    return refusalsFor(world, who) > refusalCount ? "told" : undefined;
   };
   return await waitFor("an answer", look, { timeoutMs: PATIENCE_MS }).catch(() => "no answer");
 }
 
 /** Waits for the form that a click opens. A notice in its place, or a sentence, may say why there is none. */
-async function formOf(world: RollingWorld, who: Who, told: number): Promise<StandInView | Pressed["seen"]> {
+async function formOf(world: RollingWorld, who: Who, refusalCount: number): Promise<StandInView | Pressed["seen"]> {
   const shown = (): StandInView | undefined => world.slack.views(MEMBERS[who]).at(-1);
   const look = async (): Promise<StandInView | "told" | undefined> => {
     const modal = shown();
     if (modal?.view["callback_id"] === VIEWS.confirmGate) return modal;
     if (modal === undefined || !JSON.stringify(modal.view).includes("is closed"))
-      return refusalsFor(world, who) > told ? "told" : undefined;
+      return refusalsFor(world, who) > refusalCount ? "told" : undefined;
     await world.slack.as(MEMBERS[who]).close(modal.id);
     return "told";
   };

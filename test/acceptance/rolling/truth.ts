@@ -53,10 +53,10 @@ function cardUntruths(run: AnyRun, byKey: ByKey): readonly string[] {
   const [card] = byKey.get(KEYS.runCard(run.id)) ?? [];
   const words = run.status === "finished" ? outcomeLine(run) : nowWords(run);
   if (card === undefined) return [`${run.id} has no card: ${words}`];
-  const isTold = saysText(card, words);
+  const isShown = saysText(card, words);
   const hasButtons = buttonsOf(card).some(({ action }) => action !== ACTIONS.details);
   return [
-    ...(isTold ? [] : [`the card of ${run.id} does not say "${words}"`]),
+    ...(isShown ? [] : [`the card of ${run.id} does not say "${words}"`]),
     ...(run.status === "finished" && hasButtons ? [`the card of ${run.id} has buttons although it ended`] : []),
   ];
 }

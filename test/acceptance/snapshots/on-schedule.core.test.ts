@@ -106,10 +106,15 @@ describeOnBoth(["vault", "openbao"], "snapshots of a real cluster", (product) =>
     const config = await world.configure([taking(first, ONCE), second]);
     const file = join(world.path, "by-hand.snap");
 
-    const told = await sealwatch(["snapshot", "save", "-c", config, "--to", "second", "--json"]);
+    const result = await sealwatch(["snapshot", "save", "-c", config, "--to", "second", "--json"]);
     const [kept] = await wholeSnapshotsIn(world.storageOf(second));
     expect(kept?.key).toMatch(/^prod-\d{8}T\d{6}Z-manual[.]snap$/u);
-    expect(JSON.parse(told.out)).toEqual({ saved: true, name: kept?.key, where: second.directory, ...kept?.metadata });
+    expect(JSON.parse(result.out)).toEqual({
+      saved: true,
+      name: kept?.key,
+      where: second.directory,
+      ...kept?.metadata,
+    });
 
     expect(await sealwatch(["snapshot", "save", "-c", config, file])).toMatchObject({
       code: 0,

@@ -64,7 +64,7 @@ describe("the newest backup", () => {
     });
   });
 
-  it("is told by the destinations that can be listed", async () => {
+  it("comes from the destinations that can be listed", async () => {
     const { age } = opened(destination("nas", LOST), destination("s3", listing(2000)));
     expect(await age.newest("prod", { signal: NEVER })).toEqual({
       found: { destination: "s3", at: 2000 },
@@ -85,7 +85,7 @@ describe("the newest backup", () => {
     });
   });
 
-  it("is none that is dated in the future or was ignored, and both are told", async () => {
+  it("is never a future-dated or ignored file, and both are reported", async () => {
     const ignored = { counts: { suffix: 1, folder: 0, link: 0 }, summary: "ignored: 1 file" };
     const { age } = opened(destination("nas", listing(3_600_000)), destination("s3", { ...listing(), ignored }));
     expect(await age.newest("prod", { signal: NEVER })).toEqual({

@@ -13,7 +13,7 @@ const withDevices = (...paths: readonly string[]): FakeCluster =>
   );
 
 describe("vault.audit-disable", () => {
-  it("tells who goes on, and asks for a look at each", async () => {
+  it("names the remaining devices, and asks approvers to check each", async () => {
     const facts = await disable.facts(well());
     expect(facts.filter(({ ok }) => !ok)).toEqual([]);
     expect(facts.map(({ name, value }) => [name, value]).slice(2, 6)).toEqual([
@@ -95,7 +95,7 @@ describe("vault.audit-disable", () => {
     expect(await disable.probe(fake)).toEqual({ verdict: "done", evidence: "audit devices on vault-0: socket/" });
   });
 
-  it("cannot tell when nobody leads", async () => {
+  it("is unknown without a leader", async () => {
     expect(await disable.probe(createFakeCluster(["standby", "standby"]))).toMatchObject({ verdict: "unknown" });
   });
 });

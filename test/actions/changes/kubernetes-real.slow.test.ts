@@ -116,7 +116,7 @@ describeWith(["kube-apiserver", "etcd", "vault", "openssl"], "Kubernetes' checks
     await expect(named(actions, "restart-pod").perform(context, pod)).rejects.toMatchObject({ reason: "refused" });
   });
 
-  it("tell of a server that was killed, and of a host under pressure", async () => {
+  it("report a killed server, and a host under pressure", async () => {
     const node = { node: standby };
     await waitFor("its server", async () => world.cluster.node(standby).pid);
     await world.pods.hold(standby, "until a new claim");

@@ -25,7 +25,7 @@ describe("vault.rate-limit-quota-set", () => {
     expect(fake.changes).toEqual([]);
   });
 
-  it("tells what it replaces", async () => {
+  it("shows what it replaces", async () => {
     expect(await set.fact(well(), "current")).toMatchObject({ value: null, text: "there is no quota noisy yet" });
     const known = askAction("vault.rate-limit-quota-set", { ...INPUT, name: "everybody" });
     expect(await known.fact(well(), "current")).toMatchObject({

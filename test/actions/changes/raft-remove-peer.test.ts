@@ -170,7 +170,7 @@ describe("the preconditions of vault.raft-remove-peer", () => {
     ];
 
   it.each(tokens)(
-    "tell before anybody approves that the token for actions $name",
+    "report before anybody approves that the token for actions $name",
     async ({ operate, says, ...fact }) => {
       const held = await preconditions(Object.assign(createFakeCluster(LOST), { operate }));
       expect(held.find(({ name }) => name === "permitted")).toEqual({
@@ -182,7 +182,7 @@ describe("the preconditions of vault.raft-remove-peer", () => {
     },
   );
 
-  it("hold for a member that only its host tells, with the id that raft made up", async () => {
+  it("hold for a member that is matched only by its host, with a generated raft id", async () => {
     const fake = madeUpIds(createFakeCluster(LOST));
     expect(await broken(fake)).toEqual([]);
     expect((await preconditions(fake)).find(({ name }) => name === "member")?.value).toMatchObject({ id: "raft-2" });
@@ -263,7 +263,7 @@ describe("probing vault.raft-remove-peer", () => {
     { name: "nobody answers", states: ["unreachable", "frozen", "unreachable"] },
     { name: "the token may not read", states: ["denied", "standby", "unreachable"] },
     { name: "answers are not Vault's", states: ["garbage", "garbage", "garbage"] },
-  ] as const)("cannot tell when $name, and says why", async ({ states }) => {
+  ] as const)("is unknown when $name, and says why", async ({ states }) => {
     expect(await probe(createFakeCluster(states))).toEqual({
       verdict: "unknown",
       evidence: expect.stringContaining("cannot call"),
@@ -277,7 +277,7 @@ describe("probing vault.raft-remove-peer", () => {
     expect(await probe(fake)).toMatchObject({ verdict: "done" });
   });
 
-  it("cannot tell of a target that cannot be matched: its id is missing because nobody configured it", async () => {
+  it("is unknown for a target that cannot be matched: its id is missing because nobody configured it", async () => {
     const fake = withTarget(LOST, { configuredId: "vault-2", apiHost: "10.0.0.2" });
     expect(await probe(fake)).toEqual({
       verdict: "unknown",
@@ -285,7 +285,7 @@ describe("probing vault.raft-remove-peer", () => {
     });
   });
 
-  it("cannot tell from another cluster, whose configuration does not list the id either", async () => {
+  it("is unknown on another cluster, whose configuration does not list the id either", async () => {
     const fake = Object.assign(withTarget(LOST, { member: false }), { identity: "wrong-cluster" as const });
     expect(await probe(fake)).toMatchObject({ verdict: "unknown" });
   });

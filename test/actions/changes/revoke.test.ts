@@ -32,7 +32,7 @@ const listed = (...keys: readonly string[]): FakeCluster =>
   );
 
 describe("vault.revoke-accessor", () => {
-  it("tells whose token it is, and never the accessor in full", async () => {
+  it("shows whose token it is, and never the accessor in full", async () => {
     const facts = await accessor.facts(token({}));
     expect(facts.find(({ name }) => name === "token")).toEqual({
       name: "token",
@@ -253,7 +253,7 @@ describe("probing vault.revoke-prefix", () => {
     expect(await prefix.probe(issued(listed("h1", "h2"), 90), behind)).toMatchObject({ verdict: "not-done" });
   });
 
-  it("cannot tell when more are left than it looks up, and those are all new", async () => {
+  it("is unknown when more are left than it looks up, and those are all new", async () => {
     const keys = Array.from({ length: 201 }, (_, at) => `h${at}`);
     expect(await prefix.probe(issued(listed(...keys), 30), CALLED)).toEqual({
       verdict: "unknown",
@@ -295,7 +295,7 @@ describe("probing vault.revoke-prefix", () => {
       name: "the addresses lead elsewhere",
       fake: () => Object.assign(listed(), { identity: "wrong-cluster" as const }),
     },
-  ])("cannot tell when $name", async ({ fake }) => {
+  ])("is unknown when $name", async ({ fake }) => {
     expect(await prefix.probe(fake())).toMatchObject({ verdict: "unknown" });
   });
 });

@@ -19,7 +19,7 @@ describe("vault.rotate-keyring", () => {
     ]);
   });
 
-  it("tells the approver that a call that is cut off can seal the standbys, and what prevents that", () => {
+  it("warns the approver that an interrupted call can seal the standbys, and what prevents that", () => {
     const { cost } = rotateKeyring.explain({ term: 3 });
 
     expect(cost).toContain("may seal themselves when they take over");
@@ -84,7 +84,7 @@ describe("vault.rotate-keyring", () => {
     expect(await rotate.probe(fake)).toEqual({ verdict: "done", evidence: "the key in use on vault-0 has term 4" });
   });
 
-  it("cannot tell when nobody leads", async () => {
+  it("is unknown without a leader", async () => {
     expect(await rotate.probe(createFakeCluster(["standby", "standby"]))).toMatchObject({ verdict: "unknown" });
   });
 });

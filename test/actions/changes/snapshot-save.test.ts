@@ -24,7 +24,7 @@ const saving = (target: Partial<SnapshotTarget> = {}) =>
   );
 
 describe("vault.snapshot-save", () => {
-  it("tells where it goes and that the name is free", async () => {
+  it("shows where it goes and that the name is free", async () => {
     expect((await saving().facts(well())).map(({ name, ok, value }) => [name, ok, value]).slice(2, 4)).toEqual([
       ["target", true, "/backups"],
       ["free", true, true],
@@ -70,7 +70,7 @@ describe("vault.snapshot-save", () => {
   });
 
   it("says how much is saved and how fast, and gives the target the snapshot's origin", async () => {
-    const [told, fake] = [[] as string[], well()];
+    const [reported, fake] = [[] as string[], well()];
     let now = 0;
     const body = async function* (): AsyncGenerator<Uint8Array> {
       for (now = 2000; now <= 4000; now += 2000) yield new Uint8Array(3 * 1024 * 1024);
@@ -90,10 +90,10 @@ describe("vault.snapshot-save", () => {
       ...contextOf({ ...fake, cluster: { ...fake.cluster, activeNode: async () => active } }),
       clock: { now: () => now },
       services: { snapshots: { describe: () => "/far", find: async () => undefined, save } },
-      progress: (text: string) => void told.push(text),
+      progress: (text: string) => void reported.push(text),
     };
     await snapshotSave.perform(context, { name: "night.snap", destination: "far" });
-    expect(told).toEqual(["3.0 MiB saved, 1.5 MiB/s", "6.0 MiB saved, 1.5 MiB/s"]);
+    expect(reported).toEqual(["3.0 MiB saved, 1.5 MiB/s", "6.0 MiB saved, 1.5 MiB/s"]);
   });
 
   it("keeps nothing from a node that has just become a standby", async () => {

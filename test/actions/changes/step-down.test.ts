@@ -128,7 +128,7 @@ describe("probing vault.step-down", () => {
     { name: "nobody leads yet", fake: () => createFakeCluster(["standby", "standby", "standby"]) },
     { name: "nobody answers", fake: () => createFakeCluster(["unreachable", "frozen", "unreachable"]) },
     { name: "the addresses lead elsewhere", fake: () => Object.assign(well(), { identity: "wrong-cluster" as const }) },
-  ])("cannot tell when $name", async ({ fake }) => {
+  ])("is unknown when $name", async ({ fake }) => {
     expect(await stepDown.probe(fake())).toMatchObject({ verdict: "unknown" });
   });
 });

@@ -79,7 +79,7 @@ describe("the time of an answer", () => {
   it.each([
     { name: "takes a second", tookMs: 1000, suspected: true },
     { name: "takes less than a second", tookMs: 999, suspected: false },
-  ])("tells a slow answer from a good one: the read $name", async ({ tookMs, suspected }) => {
+  ])("distinguishes a slow response from a good one: the read $name", async ({ tookMs, suspected }) => {
     const { context } = contextWith({ "vault-0": { tookMs } });
     const answer = await answerTime.read(context, {});
     expect(answer).toMatchObject({ outcome: "answered", answer_ms: tookMs, suspected, fast: !suspected });

@@ -17,7 +17,7 @@ describe("vault.auth-method", () => {
     { path: "oidc/staff/", exists: true },
     { path: "oidc", exists: false },
     { path: "userpas", exists: false },
-  ])("tells that $path is there: $exists", async ({ path, exists }) => {
+  ])("reports whether $path exists: $exists", async ({ path, exists }) => {
     const answer = await authMethod.read(contextWithActive(methods), { path });
     expect(answer).toMatchObject({ exists, methods: 3, paths: ["oidc/staff/", "token/", "userpass/"] });
   });

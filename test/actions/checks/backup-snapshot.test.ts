@@ -21,7 +21,7 @@ function placeWith(name: string): SnapshotTarget {
 }
 
 describe("backup.snapshot", () => {
-  it("tells of a snapshot that is there and whole, while no node serves", async () => {
+  it("reports an intact snapshot while the cluster is down", async () => {
     expect(await backupSnapshot.read(contextWith(placeWith("before.snap")), { name: "before.snap" })).toEqual({
       found: true,
       place: "/backups",
@@ -31,7 +31,7 @@ describe("backup.snapshot", () => {
     });
   });
 
-  it("tells that there is none of that name", async () => {
+  it("reports that there is none of that name", async () => {
     expect(await backupSnapshot.read(contextWith(placeWith("before.snap")), { name: "other.snap" })).toMatchObject({
       found: false,
       place: "/backups",

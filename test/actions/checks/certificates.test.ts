@@ -41,7 +41,7 @@ describe("vault.certificates", () => {
     });
   });
 
-  it("tells a node without TLS from one that showed nothing, and calls neither good", async () => {
+  it("distinguishes a node without TLS from one that showed nothing, and calls neither good", async () => {
     const plain: Node = ["active", undefined, "http://vault-0:8200"];
     expect(await read(plain, ["unreachable", undefined], ["sealed", certificate()])).toMatchObject({
       nodes: [{ name: "vault-2", verdict: "good", state: "sealed" }],

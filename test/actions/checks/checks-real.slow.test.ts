@@ -518,12 +518,12 @@ const CASES = Object.entries(BY_NAME).map(([name, example]) => ({ name, ...examp
 const LENIENT = "vault.key-ceremonies";
 
 /** Says that it was refused instead of failing: a refusal is an answer, and that there is one is what it looks for. */
-const TELLS_REFUSAL = "vault.answer-time";
+const REPORTS_DENIAL = "vault.answer-time";
 
-/** They tell less without their line, and are not denied. */
-const TELL_LESS = [
+/** Without their policy rule, these report less instead of failing. */
+const DEGRADE_WHEN_DENIED = [
   LENIENT,
-  TELLS_REFUSAL,
+  REPORTS_DENIAL,
   "vault.audit-writes",
   "vault.cluster-ports",
   "vault.disks",
@@ -539,7 +539,7 @@ const OPTIONAL_LINES = [
   { check: "vault.latency", path: "sys/storage/raft/configuration" },
 ];
 
-const GUARDED = CASES.filter(({ name }) => !TELL_LESS.includes(name)).flatMap(({ name, ...rest }) => {
+const GUARDED = CASES.filter(({ name }) => !DEGRADE_WHEN_DENIED.includes(name)).flatMap(({ name, ...rest }) => {
   const optional = OPTIONAL_LINES.filter(({ check = name }) => check === name).map(({ path }) => path);
   const asked = checkNamed(name).policy.filter(
     ({ path, isOptional }) => isOptional !== true && !optional.includes(path),
@@ -584,7 +584,7 @@ describeWith(["openbao", "openssl"], "the checks of Vault on a real cluster", ()
     await server[Symbol.asyncDispose]();
   });
 
-  it.each(CASES)("$name tells what is so, with a token of just its policy", async ({ name, ...example }) => {
+  it.each(CASES)("$name reports the real state, with a token of just its policy", async ({ name, ...example }) => {
     const check = checkNamed(name);
     const context = await contextWith(check.policy.length === 0 ? undefined : check.policy);
 
@@ -630,7 +630,7 @@ describeWith(["openbao", "openssl"], "the checks of Vault on a real cluster", ()
 
   it("vault.answer-time says that it was refused, and suspects nothing, without its line", async () => {
     const context = await contextWith([{ path: "sys/config/cors", capabilities: ["read"] }]);
-    const answer = await checkNamed(TELLS_REFUSAL).read(context, {});
+    const answer = await checkNamed(REPORTS_DENIAL).read(context, {});
     expect(answer).toMatchObject({ node: facts.active, outcome: "refused", suspected: false, fast: false });
   });
 
@@ -657,7 +657,7 @@ describeWith(["openbao", "openssl"], "the checks of Vault on a real cluster", ()
     expect(await check.read(context, { path: "userpass/" })).toMatchObject({ exists: true });
   });
 
-  it("vault.leases tells of prefixes, and of nothing at all", async () => {
+  it("vault.leases reports prefixes, and an empty list", async () => {
     const check = checkNamed("vault.leases");
     const context = await contextWith(check.policy);
     expect(await check.read(context, { prefix: "auth/userpass/" })).toMatchObject({

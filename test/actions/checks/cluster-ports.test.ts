@@ -15,7 +15,7 @@ function reading(fake: FakeCluster, reached: (address: string) => boolean) {
 }
 
 describe("vault.cluster-ports", () => {
-  it("tells a closed port of a living node from that of a dead one", async () => {
+  it("distinguishes a closed port of a live node from that of a dead one", async () => {
     const fake = createFakeCluster(["standby", "standby", "unreachable"]);
     expect(await reading(fake, (address) => address === "vault-0.example:8201")).toEqual({
       ports: [
@@ -59,7 +59,7 @@ describe("vault.cluster-ports", () => {
     });
   });
 
-  it("says that nobody told an address when all are sealed", async () => {
+  it("says that no node reported an address when all are sealed", async () => {
     expect(await reading(createFakeCluster(["sealed", "sealed", "sealed"]), () => true)).toMatchObject({
       ports: [],
       unknown_names: ["vault-0", "vault-1", "vault-2"],

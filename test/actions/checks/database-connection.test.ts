@@ -30,13 +30,13 @@ describe("vault.database-connection", () => {
     { url: "postgresql://other:{{password}}@db/orders", templated: false },
     { url: `host=db%20user=vault%20password=${CANARY}`, templated: false },
     { url: `postgresql://vault@db/orders?password=a@${CANARY}`, templated: false },
-  ])("tells whether a URL is templated, and gives no part of it (%#)", async ({ url, templated }) => {
+  ])("reports whether a URL is templated, and gives no part of it (%#)", async ({ url, templated }) => {
     const result = await read({ orders: { connection_url: url, username: "vault" } });
     expect(result).toMatchObject({ found: true, user: "vault", templated });
     expect(JSON.stringify(result)).not.toContain(CANARY);
   });
 
-  it("tells the same user on the same server from the same name at another address", async () => {
+  it("distinguishes the same user on the same server from the same name at another address", async () => {
     const connections = {
       orders,
       twin: { ...orders, username: "Vault" },

@@ -4,7 +4,7 @@ import { describeOnBoth } from "../../support/real.ts";
 import { readNodesWithoutToken } from "./nodes-without-token.ts";
 
 describeOnBoth(["vault", "openbao"], "a server that was never initialized", (product) => {
-  it("tells vault.cluster-nodes that its storage is not raft", async () => {
+  it("reports to vault.cluster-nodes that its storage is not raft", async () => {
     const storageStanza = 'storage "inmem" {}';
     await using real = await openBaoForTest({ product, nodes: 1, initialize: false, tls: false, storageStanza });
 

@@ -69,7 +69,7 @@ describe("vault.host", () => {
     expect(await diskOf([20, 20, 20])).toBe("");
   });
 
-  it("names the nodes that do not tell, and fails only when the token may ask nobody", async () => {
+  it("names the nodes that do not report, and fails only when the token is denied everywhere", async () => {
     const some = createFakeCluster(["active", "sealed", "denied"]);
     expect(await host.read(contextOf(some), {})).toMatchObject({ untold_names: ["vault-1", "vault-2"] });
     const none = createFakeCluster(["denied", "sealed", "denied"]);
@@ -87,7 +87,7 @@ describe("vault.host", () => {
     expect(await read({}, part)).toMatchObject({ ...nobody, [unknown]: ["vault-0"] });
   });
 
-  it("takes a machine that tells only half of it", async () => {
+  it("accepts a partial report from a machine", async () => {
     const fake = createFakeCluster(["active"]);
     fake.answers.set("sys/host-info", { data: { cpu_times: null } });
     expect(await host.read(contextOf(fake), {})).toMatchObject({

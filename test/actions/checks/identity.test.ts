@@ -37,7 +37,7 @@ describe("the cluster's identity", () => {
     expect(await identity.read(contextOf(fake), {})).toMatchObject(gives);
   });
 
-  it("tells a wrong cluster as its result, with what it was known as", async () => {
+  it("reports a wrong cluster as its result, with what it was known as", async () => {
     const fake = createFakeCluster(["active", "standby", "standby"]);
     fake.identity = "wrong-cluster";
     const context = contextOf(fake);

@@ -27,7 +27,7 @@ const LIST: RevocationList = {
 };
 
 describe("investigation.list", () => {
-  it("tells of a list while no node can be reached, and never an accessor", async () => {
+  it("reports a list while no node can be reached, and never an accessor", async () => {
     const answer = await ask(finding(LIST));
     expect(answer).toEqual({
       found: true,

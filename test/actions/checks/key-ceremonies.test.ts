@@ -23,7 +23,7 @@ describe("vault.key-ceremonies", () => {
     { name: "a root token", root: STARTED, shares: NONE, under_way: true, says: "making a root token now" },
     { name: "key shares", root: NONE, shares: STARTED, under_way: true, says: "making key shares now" },
     { name: "what cannot be seen", root: undefined, shares: NONE, under_way: false, says: "ask the key holders" },
-  ])("tells of $name", async ({ root, shares, under_way, says }) => {
+  ])("reports $name", async ({ root, shares, under_way, says }) => {
     const answer = await keyCeremonies.read(fakeOf(root, shares), {});
     expect(answer).toMatchObject({ under_way, migrating_names: [] });
     expect(answer["summary"]).toContain(says);
@@ -33,7 +33,7 @@ describe("vault.key-ceremonies", () => {
     { name: "that are being made", recovery: STARTED, under_way: true, says: "making recovery keys now" },
     { name: "that are not", recovery: NONE, under_way: false, says: "no key ceremony is under way" },
     { name: "that it may not see", recovery: undefined, under_way: false, says: "ask the key holders" },
-  ])("tells, under auto-unseal, of recovery keys $name", async ({ recovery, under_way, says }) => {
+  ])("reports, under auto-unseal, recovery keys $name", async ({ recovery, under_way, says }) => {
     const context: ActionContext = fakeOf(NONE, NONE, recovery);
     const active = context.cluster.node("vault-0");
     const sealStatus: typeof active.sealStatus = async (options) => ({
@@ -47,7 +47,7 @@ describe("vault.key-ceremonies", () => {
     expect(answer).toMatchObject({ under_way, summary: expect.stringContaining(says) });
   });
 
-  it("tells of a seal migration on any node", async () => {
+  it("reports a seal migration on any node", async () => {
     const context: ActionContext = fakeOf(NONE, NONE);
     const nodes = context.cluster.nodes.map((node) => ({
       ...node,

@@ -26,7 +26,7 @@ describe("the check of the keys that unseal", () => {
     });
   });
 
-  it("gives the worst key with its command, and tells of every key and of whose view this is", async () => {
+  it("gives the worst key with its command, and reports every key and whose view this is", async () => {
     const deletionAt = Date.UTC(2027, 0, 2);
     const doomed: KeyReading = { description: { state: "pending-deletion", deletionAt, command: "aws kms cancel" } };
 

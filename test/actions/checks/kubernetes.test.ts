@@ -79,7 +79,7 @@ describe("kubernetes.logs", () => {
     });
   });
 
-  it("does not tell whether a secret contains the pattern", async () => {
+  it("does not reveal whether a secret contains the pattern", async () => {
     expect(await read("logs", { ...NODE, pattern: "hvs.CAES" }, { log })).toMatchObject({ found: true, count: 0 });
   });
 });

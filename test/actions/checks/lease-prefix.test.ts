@@ -59,7 +59,7 @@ describe("the look at a prefix", () => {
     expect(lists).toBe(0);
   });
 
-  it("tells of none when the last lease is gone", async () => {
+  it("reports none when the last lease is gone", async () => {
     const fake = createFakeCluster(["active", "standby", "standby"]);
     fake.streams.set(`${LEASE}database/creds/readonly/`, undefined);
     expect(await leasePrefix.read(contextOf(fake), { prefix: "database/creds/readonly" })).toMatchObject({

@@ -25,7 +25,7 @@ describe("the count of leases", () => {
     });
   });
 
-  it("tells of twenty mounts at most, and that there are more", async () => {
+  it("reports twenty mounts at most, and that there are more", async () => {
     const counts = Array.from({ length: 21 }, (_, index) => [`mount_${index}`, index + 1] as const);
     const irrevocableLeases = async () =>
       await Promise.resolve({ total: 231, byMountAccessor: Object.fromEntries(counts) });

@@ -96,7 +96,7 @@ describe("the leases below a prefix", () => {
 });
 
 describe("somebody's token", () => {
-  it("is told with its identity's policies, and whether it may do everything", async () => {
+  it("is reported with its identity's policies, and whether it may do everything", async () => {
     const policies = Array.from({ length: 25 }, (_, index) => `policy-${index}`);
     const data = { ttl: 0, expire_time: null, policies, identity_policies: ["policy-1", "root"], id: "s.secret" };
     const answer = await token.read(contextWithActive(answering(data)), { accessor: "a1" });

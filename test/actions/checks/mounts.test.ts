@@ -11,7 +11,7 @@ const entry = (type: string, version?: string, sha256 = "") => ({
 });
 
 describe("vault.mounts", () => {
-  it("tells a plugin that did not load from an external one without a version, and from a server that does not say", async () => {
+  it("distinguishes a plugin that did not load from an external one without a version, and from a server that does not say", async () => {
     const fake = createFakeCluster(["active", "standby", "standby"]);
     fake.answers.set("sys/mounts", {
       data: { "kv/": entry("kv", "v2.7.2+builtin.bao"), "aws/": entry("aws", "", "ab12"), "old/": entry("pki") },

@@ -33,7 +33,7 @@ async function ask(count: number, value: (step: number, index: number) => number
 const noise = (step: number, index: number): number => Math.sin(step * (index + 1)) * 123.456789;
 
 describe("how a value went, for a chart", () => {
-  it("tells the window in milliseconds, the unit, and a number a step", async () => {
+  it("reports the window in milliseconds, the unit, and a number a step", async () => {
     const { answer } = await ask(1, (step) => step);
     expect(answer).toMatchObject({ to: NOW, from: NOW - 39 * 92_308, step: 92_308, unit: "s" });
     expect(answer["series"]).toMatchObject([{ points: Array.from({ length: 40 }, (_, step) => step), gaps: [] }]);
@@ -56,7 +56,7 @@ describe("how a value went, for a chart", () => {
     expect(asked.bytes).toBeLessThanOrEqual(4096);
   });
 
-  it("adds nothing to what is told of ten series with long labels", async () => {
+  it("adds nothing to the result for ten series with long labels", async () => {
     expect(await ask(10, noise, "x".repeat(180))).toMatchObject({ drawn: 0 });
   });
 });

@@ -56,7 +56,7 @@ describeWith(["prometheus"], "the checks of Prometheus on a real one", () => {
     expect(avg).toBeCloseTo((first + last) / 2, 0);
   });
 
-  it("tell the value at each of 40 steps until now", async () => {
+  it("report the value at each of 40 steps until now", async () => {
     const answer = await ask(prometheusQueryRange, { query: "vector(time())", window: "30m", unit: "s" });
     const { from, to, step, series } = answer as {
       readonly from: number;
@@ -69,11 +69,11 @@ describeWith(["prometheus"], "the checks of Prometheus on a real one", () => {
     expect(Math.abs(to - Date.now())).toBeLessThan(60_000);
     expect(series[0]?.gaps).toEqual([]);
     expect(series[0]?.points).toHaveLength(40);
-    // The value is the time: every point tells when it was.
+    // The value is the time: every point holds its own timestamp.
     series[0]?.points.forEach((value, nth) => expect(Math.abs(value - (from + nth * step) / 1000)).toBeLessThan(1));
   });
 
-  it("tell of each of several series", async () => {
+  it("report each of several series", async () => {
     const two = 'label_replace(vector(1), "n", "a", "", "") or label_replace(vector(2), "n", "b", "", "")';
     expect(await ask(prometheusQueryRange, { query: two, window: "1h" })).toMatchObject({
       count: 2,

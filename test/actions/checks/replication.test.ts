@@ -36,7 +36,7 @@ describe("vault.replication, with the documented answers of Vault Enterprise", (
     expect(replication.sentence?.(result, {})).toMatch(/not healthy .+, connected.+ Merkle tree is corrupt/u);
   });
 
-  it("reads an older version, which tells neither the connection's state nor the lag", async () => {
+  it("reads an older version, which reports neither the connection's state nor the lag", async () => {
     const status = { mode: "secondary", state: "stream-wals", primaries: [{ connection_status: "connected" }] };
 
     expect(await read(status)).toMatchObject({ healthy: true, lag_known: false, last_heartbeat: "" });

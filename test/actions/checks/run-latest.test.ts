@@ -98,7 +98,7 @@ describe("the latest run", () => {
     expect(context.read()).toBe(1);
   });
 
-  it("cannot be told where no runs are kept, which says where to look", async () => {
+  it("is unavailable where no runs are stored, and says where to look", async () => {
     const context = { ...contextWith([]), services: {} };
     expect(await settle(runLatest.read(context, { runbook: "emergency-seal" }))).toMatchObject({
       reason: "refused",

@@ -6,17 +6,17 @@ import { contextOf } from "../../contracts/action.contract.ts";
 import { createFakeCluster, type FakeCluster, type FakeState } from "../fake-cluster.ts";
 
 /** How a node's seal status differs from Shamir's, or how it fails. A server error is OpenBao's, of `sys/health` too. */
-type Told = Partial<SysSealStatus> | FailureReason;
+type SealResponse = Partial<SysSealStatus> | FailureReason;
 
 const SHAMIR = { type: "shamir" };
 const TRANSIT = { type: "transit", recoverySeal: true };
 const PENDING = { ...TRANSIT, migration: true };
 const UP: readonly FakeState[] = ["active", "standby", "standby"];
 
-async function readToAutoUnseal(fake: FakeCluster, told: readonly Told[]) {
+async function readToAutoUnseal(fake: FakeCluster, reported: readonly SealResponse[]) {
   for (const [index, node] of fake.cluster.nodes.entries()) {
     const own = node.sealStatus;
-    const says: Told = told[index] ?? SHAMIR;
+    const says: SealResponse = reported[index] ?? SHAMIR;
     if (typeof says === "string") {
       const fail = async () => await Promise.reject(new FailureError({ reason: says, retryable: true, message: says }));
       Object.assign(node, { sealStatus: fail }, says === "server-error" ? { health: fail } : {});
@@ -26,7 +26,7 @@ async function readToAutoUnseal(fake: FakeCluster, told: readonly Told[]) {
 }
 
 describe("vault.seal-migration", () => {
-  it.each<{ name: string; states?: readonly FakeState[]; told: readonly Told[]; gives: object }>([
+  it.each<{ name: string; states?: readonly FakeState[]; told: readonly SealResponse[]; gives: object }>([
     {
       name: "lists the leader last before a migration",
       told: [],
@@ -75,8 +75,8 @@ describe("vault.seal-migration", () => {
       told: [{ recoverySeal: true }, { recoverySeal: true }, { recoverySeal: true }],
       gives: { migrated: true, old_names: [] },
     },
-  ])("$name", async ({ states = UP, told, gives }) => {
-    expect(await readToAutoUnseal(createFakeCluster(states), told)).toMatchObject(gives);
+  ])("$name", async ({ states = UP, told: reported, gives }) => {
+    expect(await readToAutoUnseal(createFakeCluster(states), reported)).toMatchObject(gives);
   });
 
   it("is not settled while a node is behind", async () => {

@@ -31,7 +31,7 @@ describe("writing the points of a series", () => {
     expect(writePoints(values)).toEqual({ points, gaps: [] });
   });
 
-  it("tells which steps have no number", () => {
+  it("reports which steps have no number", () => {
     expect(writePoints([Number.NaN, 1, Infinity, 2, -Infinity])).toEqual({ points: [1, 2], gaps: [0, 2, 4] });
   });
 

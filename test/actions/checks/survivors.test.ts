@@ -36,7 +36,7 @@ describe("vault.survivors", () => {
     expect(answer["peers_json"]).toContain('{"id":<node_id of vault-0>,"address":<cluster_addr of vault-0>');
   });
 
-  it("takes the members that a leader told earlier when no node tells them now", async () => {
+  it("takes the members that a leader reported earlier when no node reports them now", async () => {
     const context = contextOf(createFakeCluster(["sealed", "unreachable", "unreachable"]));
     const member = { id: "raft-0", node: "vault-0", address: "vault-0.example:8201", voter: true };
     const members = { value: [{ ...member, leader: false, healthy: true, lastContactMs: 0 }], at: -300_000 };

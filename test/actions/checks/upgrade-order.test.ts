@@ -124,11 +124,11 @@ describe("vault.upgrade-order", () => {
     });
   });
 
-  it("tells for how long autopilot has called all healthy by the leader's own clock, and nothing while one is not", async () => {
+  it("reports for how long autopilot has called all healthy by the leader's own clock, and nothing while one is not", async () => {
     const { fake, context } = fakeOf(["active", "standby", "standby"]);
     const stable = Date.UTC(2026, 10, 22) / 1000;
-    const told = { nodes: context.cluster.nodes };
-    const nodes = told.nodes.map((node) => ({
+    const reported = { nodes: context.cluster.nodes };
+    const nodes = reported.nodes.map((node) => ({
       ...node,
       health: async (options: Parameters<typeof node.health>[0]) => ({
         ...(await node.health(options)),

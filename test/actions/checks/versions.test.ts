@@ -5,14 +5,14 @@ import { contextOf, settle } from "../../contracts/action.contract.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 
 /** Three nodes with these versions; one with none cannot be reached. */
-function contextOfVersions(told: readonly (string | undefined)[]): ActionContext {
-  const fake = createFakeCluster(told.map((version) => (version === undefined ? "unreachable" : "standby")));
+function contextOfVersions(reported: readonly (string | undefined)[]): ActionContext {
+  const fake = createFakeCluster(reported.map((version) => (version === undefined ? "unreachable" : "standby")));
   const context = contextOf(fake);
   const nodes = context.cluster.nodes.map((node, index) => ({
     ...node,
     health: async (options: Parameters<typeof node.health>[0]) => ({
       ...(await node.health(options)),
-      version: told[index] ?? "",
+      version: reported[index] ?? "",
     }),
   }));
   return { ...context, cluster: { ...context.cluster, nodes } };
@@ -93,9 +93,9 @@ describe("the versions of the nodes", () => {
       target: "1.21.2",
       gives: { nodes: [], oldest: "", newest: "", skew: false, target_newer: false, target_older: false },
     },
-  ])("are judged when $name", async ({ told, target, gives }) => {
+  ])("are judged when $name", async ({ told: reported, target, gives }) => {
     const input = target === undefined ? {} : { target };
-    expect(await versions.read(contextOfVersions(told), input)).toMatchObject(gives);
+    expect(await versions.read(contextOfVersions(reported), input)).toMatchObject(gives);
   });
 
   it("refuse a target that is no version, before anybody is asked", async () => {
@@ -112,7 +112,7 @@ it.each([
   { told: ["1.21.0"], target: "2.0.0-rc1", crossed: ["2.0.0"] },
   { told: ["1.21.1"], target: "1.21.4", crossed: [] },
   { told: ["1.21.1", undefined], target: "1.21.4", crossed: ["1.20.0", "1.21.0"] },
-])("an upgrade from $told to $target crosses $crossed", async ({ told, target, crossed }) => {
+])("an upgrade from $told to $target crosses $crossed", async ({ told: reported, target, crossed }) => {
   const given = { target, releases: "1.20.0 1.21.0 2.0.0" };
-  expect(await versions.read(contextOfVersions(told), given)).toMatchObject({ crossed });
+  expect(await versions.read(contextOfVersions(reported), given)).toMatchObject({ crossed });
 });

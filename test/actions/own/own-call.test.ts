@@ -165,7 +165,7 @@ describe("the proof of a call", () => {
     expect(verdict).toBe(given.verdict);
   });
 
-  it("tells the value that a pattern picks, and the pattern only if no line matches", async () => {
+  it("reports the value that a pattern picks, and the pattern only if no line matches", async () => {
     const ours = action({ program, proof: { http: { url: hook.url }, pattern: "^left: (\\d+)", equals: 0 } });
     const attempt = { at: 0, facts: [], isAnswered: true };
     hook.answer.body = "left: 2";
@@ -174,7 +174,7 @@ describe("the proof of a call", () => {
     expect((await ours.probe(context, {}, attempt)).evidence).toContain("gives no line that matches ^left: (\\d+)");
   });
 
-  it("may be a program, whose exit code tells", async () => {
+  it("may be a program, whose exit code decides", async () => {
     await using folder = await temporaryDirectory();
     const made = join(folder.path, "made");
     const ours = action({ program, proof: { program: { argv: ["/usr/bin/test", "-d", made], notDone: [1] } } });

@@ -139,7 +139,7 @@ describe("who was served", () => {
     expect(crowd?.busiest).toMatchObject({ name, mount });
   });
 
-  it("is told from those whose caller the server knows: others wait for that", () => {
+  it("is determined from those whose caller the server knows: others wait for that", () => {
     const crowd = crowdOf(
       [{ at: 0, requests: [request("", "kv/a"), request("", "kv/a"), request("c0ffee1234", "kv/a")] }],
       unknown,
@@ -171,7 +171,7 @@ describe("the machine between two looks", () => {
     memory: { totalBytes: 100, availableBytes: 4, swapTotalBytes: 0, swapFreeBytes: 0 },
   });
 
-  it("is told by what passed in between, not since its start", () => {
+  it("is measured by what passed in between, not since its start", () => {
     expect(hostBetween(host(1000, 900, 0), host(1010, 902, 3))).toEqual({
       busyPercent: 50,
       ioWaitPercent: 30,
@@ -181,7 +181,7 @@ describe("the machine between two looks", () => {
     });
   });
 
-  it("has no processor to tell of after one look, and nothing after none", () => {
+  it("has no CPU load after one reading, and nothing after none", () => {
     expect(hostBetween(host(1, 1, 1), undefined)).toMatchObject({ busyPercent: undefined, availableMemoryPercent: 4 });
     expect(hostBetween(undefined, undefined)).toBeUndefined();
   });

@@ -14,18 +14,26 @@ import type { MakeSetup, Scene } from "./scene.ts";
 
 const WELL = { expiresInDays: 200, terminatesInDays: 260, state: "stream-wals", connection: "ready" };
 
-let told = WELL;
+let reported = WELL;
 
 function ownAnswer(path = ""): object | undefined {
   const inDays = (days: number): string => new Date(systemClock.now() + days * 86_400_000).toISOString();
   if (path.startsWith("/v1/sys/license/status"))
     return {
-      autoloaded: { expiration_time: inDays(told.expiresInDays), termination_time: inDays(told.terminatesInDays) },
+      autoloaded: {
+        expiration_time: inDays(reported.expiresInDays),
+        termination_time: inDays(reported.terminatesInDays),
+      },
     };
   if (!path.startsWith("/v1/sys/replication/status")) return undefined;
   return {
     dr: { mode: "disabled" },
-    performance: { mode: "secondary", state: told.state, connection_state: told.connection, last_remote_wal: 5 },
+    performance: {
+      mode: "secondary",
+      state: reported.state,
+      connection_state: reported.connection,
+      last_remote_wal: 5,
+    },
   };
 }
 
@@ -62,8 +70,8 @@ function scene(alert: string, says: string, change: Partial<typeof WELL>): Scene
     alert,
     how: `Needs Vault Enterprise, so a proxy before a community server says that ${says}`,
     provoke: async () => {
-      told = { ...WELL, ...change };
-      return () => (told = WELL);
+      reported = { ...WELL, ...change };
+      return () => (reported = WELL);
     },
   };
 }

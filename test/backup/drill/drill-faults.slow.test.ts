@@ -164,7 +164,7 @@ describe("restore drills", () => {
     });
     afterAll(async () => await source[Symbol.asyncDispose]());
 
-    // An older Vault serves the data, and only its history tells. An older OpenBao cannot become active on it.
+    // An older Vault serves the data, and only its history reveals the downgrade. An older OpenBao cannot become active on it.
     it("fails on an older server", async () => {
       const result = await source.drill({ settings: { program: requireBinary(`${product}-previous`) } });
       const why = product === "vault" ? "wrote the snapshot" : "prod runs";

@@ -72,7 +72,7 @@ describeOnBoth(["vault", "openbao", "bwrap", "postgresql", "openssl"], "a restor
     expect(shamir.out).toContain("The copy has secret/metadata/drill/canary in version 1");
   });
 
-  it("tells what has changed in the source since the snapshot, and still passes", () => {
+  it("reports what has changed in the source since the snapshot, and still passes", () => {
     expect(shamir.out).toMatch(/policies +differs +3 in the copy, 4 in the source; only in the source: <b>later/u);
     expect(shamir.out).toMatch(/mounts +same +5 in both/u);
     expect(shamir.out).toMatch(/entities +same +1 in both/u);

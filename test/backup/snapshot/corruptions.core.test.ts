@@ -91,15 +91,15 @@ describe.each(["vault-1.21.4-awskms", "openbao-2.7.2-static"] as const)("a snaps
     for (let number = 0; number < CASES; number++) {
       const isPacked = number % 2 === 0;
       const { changed, at, piece, what } = corrupt(isPacked ? file : tar, number);
-      const told = await read(isPacked ? changed : gzipSync(changed, { level: 0 }), piece);
+      const result = await read(isPacked ? changed : gzipSync(changed, { level: 0 }), piece);
       // Damage counts as mere doubt only if it took away the start, by which a snapshot is known.
-      if (told === "foreign") expect({ what, isAtStart: at < 10 }).toEqual({ what, isAtStart: true });
-      if (typeof told === "string") continue;
+      if (result === "foreign") expect({ what, isAtStart: at < 10 }).toEqual({ what, isAtStart: true });
+      if (typeof result === "string") continue;
       passed += 1;
       const isHarmless = isPacked
         ? gunzipSync(changed).equals(tar)
         : covered(changed, tar).equals(Buffer.concat([wanted, Buffer.alloc(changed.length - tar.length)]));
-      expect({ what, isHarmless, told }).toEqual({ what, isHarmless: true, told: facts });
+      expect({ what, isHarmless, told: result }).toEqual({ what, isHarmless: true, told: facts });
     }
     expect(passed).toBeGreaterThan(0);
     expect(heldBytes() - before).toBeLessThan(8 * 1024 * 1024);
@@ -109,8 +109,8 @@ describe.each(["vault-1.21.4-awskms", "openbao-2.7.2-static"] as const)("a snaps
     const facts = await read(file, file.length);
     for (let bit = 0; bit < 64 * 8; bit += FULL_RUN ? 1 : 7) {
       const at = bit >> 3;
-      const told = await read(Buffer.from(file).fill((file[at] ?? 0) ^ (1 << (bit % 8)), at, at + 1), file.length);
-      expect([facts, "corrupt", "truncated"]).toContainEqual(told);
+      const result = await read(Buffer.from(file).fill((file[at] ?? 0) ^ (1 << (bit % 8)), at, at + 1), file.length);
+      expect([facts, "corrupt", "truncated"]).toContainEqual(result);
     }
   });
 });

@@ -38,7 +38,7 @@ describe("the facts of a snapshot", () => {
     expect({ seal, leases }).toEqual({ seal: { ...wanted, shares: 4, threshold: 2 }, leases: 4 });
   });
 
-  it("tell voters from non-voters, and keep 64-bit numbers as far as they are exact", async () => {
+  it("distinguish voters from non-voters, and keep 64-bit numbers as far as they are exact", async () => {
     const members = [
       { id: "a", isVoter: true },
       { id: "b", isVoter: false },
@@ -49,9 +49,9 @@ describe("the facts of a snapshot", () => {
 
   it("hold only short and printable text from the file", async () => {
     const members = [{ id: "a\u001B[2J\nb\u202E", isVoter: true }];
-    const told = await read(makeSnapshot({ members, seal: { type: "transit", keyId: "k".repeat(5000) } }));
-    expect(told.members).toEqual([{ id: "a?[2J?b?", isVoter: true }]);
-    expect(told.seal).toEqual({ type: "transit", keyId: `${"k".repeat(255)}…` });
+    const result = await read(makeSnapshot({ members, seal: { type: "transit", keyId: "k".repeat(5000) } }));
+    expect(result.members).toEqual([{ id: "a?[2J?b?", isVoter: true }]);
+    expect(result.seal).toEqual({ type: "transit", keyId: `${"k".repeat(255)}…` });
     expect((await read(makeSnapshot({ seal: { type: "<!channel>" } }))).seal).toBeUndefined();
   });
 
@@ -62,8 +62,8 @@ describe("the facts of a snapshot", () => {
     ["has a record without a key", Buffer.concat([record("a", value), Buffer.of(0), record("b", value)])],
     ["has an endless length", Buffer.alloc(200, 0xff)],
   ])("lack records, leases and seal if a whole state %s", async (_what, state) => {
-    const told = await read(packSnapshot(snapshotParts(state)));
-    expect(Object.keys(told).toSorted()).toEqual(["bytes", "index", "sha256", "stateBytes", "term"]);
+    const result = await read(packSnapshot(snapshotParts(state)));
+    expect(Object.keys(result).toSorted()).toEqual(["bytes", "index", "sha256", "stateBytes", "term"]);
   });
 
   it.each([1, 2, 129, 65_536, 2 ** 21])("are the same if the state comes in pieces of %d bytes", (bytes) => {

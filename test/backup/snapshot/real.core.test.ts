@@ -6,7 +6,7 @@ import { openBaoForTest } from "../../support/openbao.ts";
 import { describeOnBoth } from "../../support/real.ts";
 
 describeOnBoth(["vault", "openbao"], "a snapshot straight from a server", (product) => {
-  it("tells the members, the seal, the time, and each lease that was added", async () => {
+  it("reports the members, the seal, the time, and each lease that was added", async () => {
     await using cluster = await openBaoForTest({
       product,
       nodes: 1,

@@ -63,7 +63,7 @@ const samplesOf = (agent: SnapshotAgent) =>
   );
 
 describe("the snapshot agent", () => {
-  it("takes a snapshot at once and at the start of each period, and tells that in its metrics", async () => {
+  it("takes a snapshot at once and at the start of each period, and reports that in its metrics", async () => {
     await using on = world();
     const agent = on.start();
     expect(samplesOf(agent).join()).not.toContain("last_attempt");
@@ -125,7 +125,7 @@ describe("the snapshot agent", () => {
     );
   });
 
-  it("stops telling a failure that another replica has made up for", async () => {
+  it("stops reporting a failure that another replica has made up for", async () => {
     await using on = world();
     on.faults.before = async () => await Promise.reject(failure("unreachable", "cannot list it"));
     const first = on.start();

@@ -27,7 +27,7 @@ describe("a list of values", () => {
     expect(await formsOf(content)).toEqual([expect.arrayContaining([A]), expect.arrayContaining([B])]);
   });
 
-  it("gives only the column that its header names, and tells the header's line", async () => {
+  it("gives only the column that its header names, and reports the header's line", async () => {
     expect(await read(`\nparent,name,accessor\n${PARENT},,${A}\n`)).toEqual({
       header: 2,
       values: [{ line: 3, forms: [A] }],

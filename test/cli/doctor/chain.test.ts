@@ -12,7 +12,7 @@ const token = { env: "KEY" };
 
 async function judge(sections, testAlert = false) {
   const config = Config.parse({ clusters: [{ name: "prod" }], store: { path: "/not/there.db" }, ...sections });
-  const wanted = testAlert ? { tell: () => {}, signal: new AbortController().signal } : undefined;
+  const wanted = testAlert ? { report: () => {}, signal: new AbortController().signal } : undefined;
   const verdicts = await judgeChain(config, { env, clusters: ["prod"], testAlert: wanted });
   return verdicts.map(({ level, rule, seen, fix }) => `${level} ${rule}: ${seen}${fix ? ` → ${fix}` : ""}`);
 }

@@ -61,7 +61,7 @@ describeWith(["openbao", "openssl"], "sealwatch doctor on a real OpenBao", () =>
   it("finds nothing to say of one that is well, with exactly the policy that sealwatch prints", async () => {
     const { code, err, rows } = await examine(await tokenWith(await policy()));
     expect(code).toBe(0);
-    // On a busy machine a node may need a moment, and people are told.
+    // On a busy machine a node may need a moment, and doctor says so.
     expect(err.replaceAll(/^real: vault-\d has not answered yet$/gmu, "").trim()).toBe("");
     expect(rows.filter(({ level }) => level !== "ok")).toEqual([]);
     expect(rows.map(({ rule }) => rule)).toEqual(

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import type { ClusterExam, OperatorTrial } from "../../../src/cli/doctor/examine.ts";
-import { tellProblems, type Rule } from "../../../src/cli/doctor/rule.ts";
+import { reportProblems, type Rule } from "../../../src/cli/doctor/rule.ts";
 import * as backupRules from "../../../src/cli/doctor/rules/backups.ts";
 import * as clientRules from "../../../src/cli/doctor/rules/clients.ts";
 import * as clusterRules from "../../../src/cli/doctor/rules/cluster.ts";
@@ -47,7 +47,7 @@ describe("rules", () => {
   ] as const)("report a new warning with the traits %j under %s as a %s", (traits, rule, level) => {
     const judgement = judged({}, { problem: newProblem(traits) });
     const reported = (["problems", "clock"] as const).flatMap((each) =>
-      tellProblems({ judgement }, each).map((verdict) => [each, verdict.level]),
+      reportProblems({ judgement }, each).map((verdict) => [each, verdict.level]),
     );
     expect(reported).toEqual([[rule, level]]);
   });

@@ -63,7 +63,7 @@ describeOnBoth(["vault", "openbao", "openssl", "haproxy", "postgresql"], "doctor
     });
   });
 
-  it("tells a slow storage from one that hangs", async () => {
+  it("distinguishes a slow storage from one that hangs", async () => {
     await using storage = await SHARED_STORAGES.postgresql();
     const [address] = /127\.0\.0\.1:\d+/u.exec(storage.stanza);
     using relay = await startRelay(`http://${address}`);

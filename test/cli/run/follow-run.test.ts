@@ -256,7 +256,7 @@ function follow(
   const requests: RunRequest[] = [];
   const listeners = new Set<(runId: string) => void>();
   const left = [...refusals];
-  const tell = (): void => {
+  const notify = (): void => {
     for (const listener of listeners) listener("R1");
   };
   const unused = async (): Promise<never> => await Promise.reject(new Error("following needs no more than this"));
@@ -274,7 +274,7 @@ function follow(
       const refused = left.shift();
       if (refused !== undefined) return refused;
       current = after;
-      tell();
+      notify();
       return { ok: true, runId: request.runId };
     },
     subscribe: (listener) => {
@@ -302,7 +302,7 @@ function follow(
     interrupt: () => interrupted.abort(),
     change: async (next: readonly RunCommand[]) => {
       current = next;
-      tell();
+      notify();
       await new Promise((resolve) => void setImmediate(resolve));
     },
   };

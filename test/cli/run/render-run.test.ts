@@ -234,7 +234,7 @@ describe("a run that is followed", () => {
     const outer = bookOf([{ id: "look", title: "Outer", include: "inner", with: { word: "a" } }]);
     const run = playBook(outer, { inner });
     const printed = new Set(renderRun(run.open(), new Set(), false, { details: true }).map(({ key }) => key));
-    run.tell(known("look.peers", true));
+    run.send(known("look.peers", true));
     const ended = run.run();
     const lines =
       ended.status === "none" ? [] : renderRun(ended, printed, false, { details: true }).flatMap((each) => each.lines);

@@ -73,8 +73,8 @@ describe("sealwatch run --dry-run", () => {
     const { code, out, err } = await run(files, "--dry-run", "--json");
     expect(code).toBe(1);
     expect(JSON.parse(out)).toMatchObject({ stop: { step: "drop" }, unplanned: [] });
-    const { run: told, plans, head } = JSON.parse(out) as { run: object; plans: readonly object[]; head: string };
-    expect(told).toMatchObject({ state: "failed", dryRun: true, drill: false, startedBy: "alice" });
+    const { run: view, plans, head } = JSON.parse(out) as { run: object; plans: readonly object[]; head: string };
+    expect(view).toMatchObject({ state: "failed", dryRun: true, drill: false, startedBy: "alice" });
     expect(plans).toEqual([
       expect.objectContaining({
         step: "drop",

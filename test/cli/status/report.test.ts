@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { renderStatus, toReport } from "../../../src/cli/subcommands/status.ts";
 import { defineProblem } from "../../../src/diagnosis/problem.ts";
-import { tellCluster } from "../../../src/diagnosis/told-cluster.ts";
+import { buildStatusView } from "../../../src/diagnosis/status-view.ts";
 import { judged, NOW } from "../../diagnosis/seen.ts";
 
 const rusts = defineProblem({
@@ -20,7 +20,7 @@ const none = defineProblem({ ...rusts, find: () => [] });
 
 describe("what `sealwatch status` says of a cluster", () => {
   it("is first what is wrong, since when, what helps and what must not be done now, and then the nodes", () => {
-    expect(renderStatus(tellCluster(judged({}, { problem: burns })))).toEqual([
+    expect(renderStatus(buildStatusView(judged({}, { problem: burns })))).toEqual([
       "prod: Degraded",
       "  PROBLEM  vault-1 of prod rusts. (3 spots)",
       "           for 1m 30s",
@@ -53,14 +53,14 @@ describe("what `sealwatch status` says of a cluster", () => {
     },
   ] as const)("is `$says` when it is $name", ({ problem, nodes, says, serves }) => {
     const judgement = judged({ nodes }, { problem });
-    const told = tellCluster(judgement);
-    expect(renderStatus(told)[0]).toBe(`prod: ${says}`);
-    expect(toReport(judgement, told).serves).toBe(serves);
+    const view = buildStatusView(judgement);
+    expect(renderStatus(view)[0]).toBe(`prod: ${says}`);
+    expect(toReport(judgement, view).serves).toBe(serves);
   });
 
   it("names what cannot be said, in one line", () => {
     const problem = defineProblem({ ...rusts, needs: ["writes"], find: () => [] });
-    expect(renderStatus(tellCluster(judged({}, { problem }))).toSpliced(1, 3)).toEqual([
+    expect(renderStatus(buildStatusView(judged({}, { problem }))).toSpliced(1, 3)).toEqual([
       "prod: Unknown (up, but not fully checked)",
       "  Not checked: rusting-node, because writes was not told.",
     ]);
@@ -68,7 +68,7 @@ describe("what `sealwatch status` says of a cluster", () => {
 
   it("has everything for programs, too", () => {
     const judgement = judged({}, { problem: rusts });
-    const { problems } = toReport(judgement, tellCluster(judgement));
+    const { problems } = toReport(judgement, buildStatusView(judgement));
     expect(problems).toEqual([
       {
         problem: "rusting-node",
@@ -92,7 +92,7 @@ describe("what `sealwatch status` says of a cluster", () => {
     { sketch: { state: "removed" }, word: "removed" },
     { sketch: { state: "uninitialized" }, word: "uninitialized" },
   ] as const)("calls a node $word, and never lost", ({ sketch, word }) => {
-    const lines = renderStatus(tellCluster(judged({ nodes: { "vault-2": sketch } }, { problem: none })));
+    const lines = renderStatus(buildStatusView(judged({ nodes: { "vault-2": sketch } }, { problem: none })));
     expect(lines.at(-1)).toMatch(new RegExp(`^  vault-2  ${word} `, "u"));
   });
 });

@@ -68,7 +68,7 @@ describe("config check", () => {
     expect(await check(text, files)).toEqual({ code: 2, said: [expect.stringContaining(says)] });
   });
 
-  it("tells at once what is wrong with the file, the store and the runbooks", async () => {
+  it("reports at once what is wrong with the file, the store and the runbooks", async () => {
     const { said } = await check("log: 3\nstore: { path: gone/runs.db }\nrunbooks: { directory: gone }");
     expect(said.map((line) => line.split(": ")[0])).toEqual(["c.yaml:2:6", "c.yaml:3:16", "gone:1:1"]);
   });

@@ -98,8 +98,8 @@ describe("sealwatch demo", () => {
     const { io, out } = captureIo();
     const interrupted = new AbortController();
     const code = main(["demo", "--port", "0"], { io, env: {}, signal: interrupted.signal });
-    const isTold = async () => (out.some((line) => line.includes("quit")) ? true : undefined);
-    await waitFor("the help", isTold, { timeoutMs: 100_000 });
+    const isPrinted = async () => (out.some((line) => line.includes("quit")) ? true : undefined);
+    await waitFor("the help", isPrinted, { timeoutMs: 100_000 });
     const metrics = /^metrics: (?<address>http:\/\/127\.0\.0\.1:\d+\/metrics)$/u.exec(out[0] ?? "")?.groups?.[
       "address"
     ];

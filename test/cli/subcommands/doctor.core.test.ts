@@ -51,9 +51,9 @@ describe("sealwatch doctor", () => {
   it("gives 0 for a cluster that is well, and says of each rule what it saw", async () => {
     await using world = await startWorld([...LINES, ...DIAGNOSIS_POLICY]);
     const { code, out, err } = await world.doctor();
-    // On a busy machine a node may need a moment, and people are told.
-    const told = err.replaceAll(/^prod: vault-\d has not answered yet$/gmu, "").trim();
-    expect({ code, told }).toEqual({ code: 0, told: "" });
+    // On a busy machine a node may need a moment, and doctor says so.
+    const otherErrors = err.replaceAll(/^prod: vault-\d has not answered yet$/gmu, "").trim();
+    expect({ code, told: otherErrors }).toEqual({ code: 0, told: "" });
     const lines = out.split("\n");
     expect(lines[0]).toBe("prod");
     expect(lines).toContainEqual(

@@ -53,7 +53,7 @@ async function verify(files: ClusterFiles, text: string, ...more: readonly strin
 }
 
 describe("sealwatch run export", () => {
-  it("tells the whole run to somebody who was not there", async () => {
+  it("describes the whole run to somebody who was not there", async () => {
     await using files = await startClusterFiles();
     await keepRuns(files, { R1: night });
     const text = await exported(files);

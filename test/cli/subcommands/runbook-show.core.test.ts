@@ -129,7 +129,7 @@ If a person aborts
     expect((await show("hand-over", "-c", join(directory, "sealwatch.yaml"))).out).toContain("2  Step down");
   });
 
-  it("tells a call of one's own by its description and danger, though its program is not on this machine", async () => {
+  it("shows a custom call with its description and danger, though its program is not on this machine", async () => {
     for (const name of ["tidy", file("tidy")]) {
       const { out } = await show(name, "-c", join(directory, "sealwatch.yaml"));
       expect(out).toMatch(/Action: Deletes old logs\.\s+Uses `clean`\.\s+\*Gate, disruptive:/u);
@@ -147,13 +147,13 @@ If a person aborts
     expect(await show(...args())).toEqual({ code: 2, out: "", err: expect.stringContaining(says) });
   });
 
-  it("tells every step of every shipped runbook, with nothing left unfilled", async () => {
+  it("describes every step of every shipped runbook, with nothing left unfilled", async () => {
     const { runbooks } = await loadCatalog({ directory: builtinRunbooks, declarations: { checks, actions } });
     expect(runbooks.size).toBeGreaterThan(12);
     for (const entry of runbooks.values()) {
       const flow = flowOf(entry, { checks, actions });
-      const told = flatten([...flow.steps, ...flow.onAbort.steps]).map(({ path }) => path);
-      expect(told).toEqual(allSteps(entry).map(({ path }) => path));
+      const described = flatten([...flow.steps, ...flow.onAbort.steps]).map(({ path }) => path);
+      expect(described).toEqual(allSteps(entry).map(({ path }) => path));
       expect(drawFlow(entry.runbook, flow, { full: true, styled: false }).join("\n")).not.toMatch(
         /undefined|\[object/u,
       );

@@ -95,7 +95,7 @@ describe("sealwatch run verify", () => {
     expect((await verify(noted.slice(0, 4))).err).toContain("at least 12 characters");
   });
 
-  it("tells programs what it found", async () => {
+  it("reports its result as JSON", async () => {
     await using files = await startClusterFiles();
     await keepRuns(files, { R1: toGate });
     const { code, out } = await call(["run", "verify", "R1", "--json", "--config", files.config]);

@@ -45,7 +45,7 @@ describe("sealwatch slack check", () => {
     expect(history.map(({ body }) => (body as { latest: unknown }).latest)).toEqual(["1", "1"]);
   });
 
-  it("tells a scope that must be there from one that is only missed, with what does not work", async () => {
+  it("distinguishes a required scope from an optional one, and says what does not work", async () => {
     const { code, rows } = await rowsOf({ standIn: { scopes: ["commands", "channels:history"] } });
     expect(code).toBe(1);
     expect(find(rows, "scope", "chat:write")).toMatchObject({
@@ -212,7 +212,7 @@ describe("sealwatch slack check", () => {
     expect(err).toContain("NOT_SET");
   });
 
-  it("tells Slack's silence from a refusal", async () => {
+  it("distinguishes an unreachable Slack from a refusal", async () => {
     await using files = await startSlackFiles();
     files.workspace.down();
     const { code, out } = await files.run("check", "--json");
@@ -225,7 +225,7 @@ describe("sealwatch slack check", () => {
 describe("sealwatch slack check, in HTTP mode", () => {
   const HTTP = { mode: "http", signingSecret: { env: "SIGNING" }, appToken: undefined };
 
-  it("says which address Slack must be told, and needs no app token", async () => {
+  it("says which address to configure in Slack, and needs no app token", async () => {
     await using files = await startSlackFiles({
       slack: HTTP,
       externalUrl: "https://sealwatch.example/",

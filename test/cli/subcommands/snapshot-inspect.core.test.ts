@@ -65,7 +65,7 @@ describe("snapshot inspect of a file", () => {
     );
   });
 
-  it("calls unknown what the file does not tell", async () => {
+  it("calls unknown what the file does not contain", async () => {
     const { out } = await inspect(await fileWith("bare.snap", wholeSnapshot()));
     expect(out.match(/^\w+(?= +unknown$)/gmu)).toEqual(["written", "members", "records", "seal"]);
   });
@@ -121,9 +121,9 @@ describe("snapshot inspect of a file", () => {
     [["http://me:canary@127.0.0.1/a.snap"], "no password in a URL"],
     [["s3://bucket/prod/"], "it names no object"],
   ])("ends with 2 and no verdict for %j", async (args, why) => {
-    const told = await inspect(...args);
-    expect(told).toEqual({ code: 2, out: "", err: expect.stringContaining(why) });
-    expect(told.err).not.toContain("canary");
+    const result = await inspect(...args);
+    expect(result).toEqual({ code: 2, out: "", err: expect.stringContaining(why) });
+    expect(result.err).not.toContain("canary");
     expect(Object.keys(JSON.parse((await inspect(...args, "--json")).out))).toEqual(["reason", "message"]);
   });
 });
@@ -143,8 +143,8 @@ describe("snapshot inspect of a URL", () => {
   it("sends the query as it is, through the proxy, and never shows it", async () => {
     using server = await serve((_request, response) => response.end(whole));
     await using proxy = await startTunnelProxy();
-    const told = await call(["snapshot", "inspect", server.url], { HTTP_PROXY: proxy.host });
-    expect(told).toMatchObject({ code: 0, out: expect.stringContaining(`${server.host}/a.snap is an intact`) });
+    const result = await call(["snapshot", "inspect", server.url], { HTTP_PROXY: proxy.host });
+    expect(result).toMatchObject({ code: 0, out: expect.stringContaining(`${server.host}/a.snap is an intact`) });
     expect([server.asked, proxy.tunnels]).toEqual([[PATH], [server.host]]);
   });
 
@@ -161,9 +161,9 @@ describe("snapshot inspect of a URL", () => {
 
   it.each(answers)("says nothing about a snapshot whose URL %s", async (_what, listener, why) => {
     using server = await serve(listener);
-    const told = await inspect(server.url);
-    expect(told).toEqual({ code: 2, out: "", err: expect.stringContaining(why) });
-    expect(told.err).not.toContain("canary");
+    const result = await inspect(server.url);
+    expect(result).toEqual({ code: 2, out: "", err: expect.stringContaining(why) });
+    expect(result.err).not.toContain("canary");
     expect(server.asked).toEqual([PATH]);
   });
 

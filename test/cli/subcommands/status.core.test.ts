@@ -159,7 +159,7 @@ describe("sealwatch status", () => {
     ]);
   });
 
-  it("tells an empty node from a sealed one", async () => {
+  it("distinguishes an empty node from a sealed one", async () => {
     await using files = await startClusterFiles();
     await files.cluster.stop("vault-2");
     files.cluster.removeData("vault-2");

@@ -7,7 +7,7 @@ import { Payload } from "../../../src/alerting/alert-group.ts";
 import { startAlerting, type Alerting } from "../../../src/demo/alerting.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 
-/* A sealwatch of two paths: its page is what the test writes, its webhook keeps what it is told. */
+/* A fake sealwatch with two paths: a metrics page that the test writes, and a webhook that records notifications. */
 let server: Server;
 let address: string;
 let page: string;
@@ -15,14 +15,14 @@ let status: number;
 let pageStatus: number;
 let looks: number;
 let refused: number;
-let told: { readonly authorization: string | undefined; readonly payload: Payload }[];
+let received: { readonly authorization: string | undefined; readonly payload: Payload }[];
 let alerting: Alerting | undefined;
 
 const sealed = (node: string, value: number): string =>
   `sealwatch_node_sealed{vault_cluster="prod",vault_node="${node}"} ${value}\n`;
 
 beforeEach(async () => {
-  [page, status, pageStatus, looks, refused, told] = ["", 200, 200, 0, 0, []];
+  [page, status, pageStatus, looks, refused, received] = ["", 200, 200, 0, 0, []];
   server = createServer((request, response) => {
     if (request.method === "GET" && request.url === "/metrics") {
       looks++;
@@ -36,7 +36,7 @@ beforeEach(async () => {
     void (async () => {
       const body = await text(request);
       if (status === 200)
-        told.push({
+        received.push({
           authorization: request.headers.authorization,
           payload: Payload.parse(JSON.parse(body)),
         });
@@ -60,15 +60,15 @@ describe("startAlerting", () => {
     page = sealed("vault-0", 0);
     begin();
     await looked(3);
-    expect(told).toEqual([]);
+    expect(received).toEqual([]);
   });
 
-  it("tells of an alert once, with the token, the labels and the link", async () => {
+  it("sends an alert once, with the token, the labels and the link", async () => {
     page = sealed("vault-0", 0) + sealed("vault-1", 1);
     begin();
-    const first = await toldOf(1);
+    const first = await waitForNotifications(1);
     await looked(3);
-    expect(told).toHaveLength(1);
+    expect(received).toHaveLength(1);
     expect(first.authorization).toBe("Bearer the-token");
     expect(first.payload).toMatchObject({
       groupKey: '{}:{alertname="VaultNodeSealed", vault_cluster="prod"}',
@@ -91,51 +91,51 @@ describe("startAlerting", () => {
     });
   });
 
-  it("tells again when another node joins, with the same beginning and the same group", async () => {
+  it("notifies again when another node joins, with the same start time and the same group", async () => {
     page = sealed("vault-1", 1);
     begin();
-    const first = await toldOf(1);
+    const first = await waitForNotifications(1);
     page = sealed("vault-1", 1) + sealed("vault-2", 1);
-    const second = await toldOf(2);
+    const second = await waitForNotifications(2);
     expect(second.payload.groupKey).toBe(first.payload.groupKey);
     expect(second.payload.alerts.map(({ labels }) => labels["vault_node"])).toEqual(["vault-1", "vault-2"]);
     expect(second.payload.alerts[0]?.startsAt).toEqual(first.payload.alerts[0]?.startsAt);
   });
 
-  it("tells of the end, with the nodes it was about, and of a new beginning later", async () => {
+  it("sends the resolution with its nodes, and a new start later", async () => {
     page = sealed("vault-1", 1);
     begin();
-    await toldOf(1);
+    await waitForNotifications(1);
     page = sealed("vault-1", 0);
-    const end = await toldOf(2);
+    const end = await waitForNotifications(2);
     expect(end.payload).toMatchObject({
       status: "resolved",
       groupKey: '{}:{alertname="VaultNodeSealed", vault_cluster="prod"}',
       alerts: [{ status: "resolved", labels: { vault_node: "vault-1" } }],
     });
     page = sealed("vault-1", 1);
-    expect((await toldOf(3)).payload.status).toBe("firing");
+    expect((await waitForNotifications(3)).payload.status).toBe("firing");
   });
 
-  it("tells again what the webhook did not take", async () => {
+  it("resends a notification that the webhook refused", async () => {
     status = 503;
     page = sealed("vault-1", 1);
     begin();
     await waitFor("two refusals", async () => (refused >= 2 ? true : undefined));
-    expect(told).toEqual([]);
+    expect(received).toEqual([]);
     status = 200;
-    expect((await toldOf(1)).payload.status).toBe("firing");
+    expect((await waitForNotifications(1)).payload.status).toBe("firing");
   });
 
   it("does not take a page that could not be written for one where nothing fires", async () => {
     page = sealed("vault-1", 1);
     begin();
-    await toldOf(1);
+    await waitForNotifications(1);
     pageStatus = 500;
     await looked(3);
     pageStatus = 200;
     await looked(3);
-    expect(told).toHaveLength(1);
+    expect(received).toHaveLength(1);
   });
 
   it("looks no more once it is disposed, though a look is under way", async () => {
@@ -158,6 +158,6 @@ async function looked(times: number): Promise<void> {
   await waitFor(`${times} looks`, async () => (looks >= before + times ? true : undefined));
 }
 
-async function toldOf(count: number) {
-  return await waitFor(`message ${count}`, async () => told[count - 1]);
+async function waitForNotifications(count: number) {
+  return await waitFor(`message ${count}`, async () => received[count - 1]);
 }

@@ -70,7 +70,7 @@ describe("renderServerConfig", () => {
     expect(renderServerConfig(base)).not.toContain("disable_mlock");
   });
 
-  it("tells the others the link before its cluster port, and itself listens behind it", () => {
+  it("advertises the link in front of its cluster port, and listens behind it", () => {
     const text = renderServerConfig({ ...base, reachedAt: 20_009 });
     expect(text).toContain('cluster_addr = "https://127.0.0.1:20009"');
     expect(text).toContain('cluster_address = "127.0.0.1:20002"');

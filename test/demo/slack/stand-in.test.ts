@@ -188,7 +188,7 @@ describe("the stand-in's web api", () => {
     expect(await update()).toMatchObject({ ok: true });
   });
 
-  it("fails as it is told: before the effect, or after it", async () => {
+  it("fails on demand: before the effect, or after it", async () => {
     await using slack = await open();
     slack.failNext("chat.postMessage", { status: 503 });
     expect(await call(slack, "chat.postMessage", { channel: "C1", text: "one" })).toMatchObject({ status: 503 });

@@ -98,7 +98,7 @@ describe("the stand-in's accounts", () => {
     expect(await call(slack, "users.info", { user })).toMatchObject({ ok: true, user: { id: user, ...account } });
   });
 
-  it("lose what Slack no longer tells of the deactivated", async () => {
+  it("lose the fields that Slack omits for deactivated accounts", async () => {
     await using slack = await open();
     const { user } = (await call(slack, "users.info", { user: "U2" })) as { user: object };
     expect(user).not.toHaveProperty("is_restricted");

@@ -165,7 +165,7 @@ describe("the advice of sealwatch doctor --hardening", () => {
         await expectAll("good");
       });
 
-      it("reads a standby's own settings, or says that it does not tell them", async () => {
+      it("reads a standby's own settings, or says that it does not report them", async () => {
         await using directory = await temporaryDirectory();
         await using server = await openBaoForTest({ product, nodes: 3, multiplier: 5 });
         const checked = await prepareCheck(server, directory.path);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { outcomeFamilies } from "../../../src/exporter/outcome-families.ts";
 import { createDice } from "../../support/dice.ts";
-import { createReplay, fixture, told, type Traffic } from "./replay.ts";
+import { createReplay, fixture, reportedProblems, type Traffic } from "./replay.ts";
 
 /** For 15 s. */
 const USUAL = { read: 60, write: 15, podLogin: 30, jobLogin: 15, credentials: 15, certificate: 15 };
@@ -17,7 +17,7 @@ const instead = (request: keyof typeof USUAL, batch: string): Traffic => ({
 describe.each(["vault", "openbao"])("by the recorded counters of %s", (product) => {
   const watched = async (traffic: Traffic = USUAL) => {
     const replay = createReplay(product);
-    expect(told(await replay.play(20, traffic))).toEqual([]);
+    expect(reportedProblems(await replay.play(20, traffic))).toEqual([]);
     return replay;
   };
 
@@ -31,15 +31,15 @@ describe.each(["vault", "openbao"])("by the recorded counters of %s", (product) 
   ])("%s fails after 45 s, for as long as it lasts, and no longer", async (mount, failing, counted, rate) => {
     const { play } = await watched();
 
-    expect(told(await play(2, failing))).toEqual([]);
+    expect(reportedProblems(await play(2, failing))).toEqual([]);
     expect((await play(1, failing))[0].problems).toMatchObject([
       { name: "mount-failing", mount, detail: `${counted} failed since 03:07 UTC; usually ${rate} succeed` },
     ]);
-    expect((await play(2 * HOUR, failing)).every((each) => told([each]).join() === `mount-failing ${mount}`)).toBe(
-      true,
-    );
-    expect(told(await play(4, USUAL))).toEqual([]);
-    expect(told(await play(3, failing))).toEqual([`mount-failing ${mount}`]);
+    expect(
+      (await play(2 * HOUR, failing)).every((each) => reportedProblems([each]).join() === `mount-failing ${mount}`),
+    ).toBe(true);
+    expect(reportedProblems(await play(4, USUAL))).toEqual([]);
+    expect(reportedProblems(await play(3, failing))).toEqual([`mount-failing ${mount}`]);
   });
 
   it("a role that is locked out after five failures still counts for its mount", async () => {
@@ -47,20 +47,24 @@ describe.each(["vault", "openbao"])("by the recorded counters of %s", (product) 
 
     await play(1, { ...USUAL, jobLogin: 5, secretIdExpires: 5, lockedOut: 5 });
 
-    expect(told((await play(3, instead("jobLogin", "lockedOut"))).slice(-1))).toEqual(["mount-failing auth/approle/"]);
+    expect(reportedProblems((await play(3, instead("jobLogin", "lockedOut"))).slice(-1))).toEqual([
+      "mount-failing auth/approle/",
+    ]);
   });
 
   it("a busy mount for people's passwords fails too, once enough logins are missing", async () => {
     const { play } = await watched({ read: 60, login: 6 });
 
-    expect(told(await play(6, { read: 60, wrongPassword: 9 }))).toEqual(["mount-failing auth/userpass/"]);
+    expect(reportedProblems(await play(6, { read: 60, wrongPassword: 9 }))).toEqual(["mount-failing auth/userpass/"]);
   });
 
   it("a mount with a thousandth of the traffic is seen within two minutes", async () => {
     const busy = { read: 1000, podLogin: 1000 };
     const { play } = await watched({ ...busy, credentials: 2 });
 
-    expect(told(await play(6, { ...busy, databasePasswordChanged: 2 }))).toEqual(["mount-failing database/"]);
+    expect(reportedProblems(await play(6, { ...busy, databasePasswordChanged: 2 }))).toEqual([
+      "mount-failing database/",
+    ]);
   });
 
   it("clients that come in bursts, and back off, are seen too", async () => {
@@ -69,7 +73,7 @@ describe.each(["vault", "openbao"])("by the recorded counters of %s", (product) 
 
     const failing = await play(6, (step) => ({ reviewerRefused: step % 4 === 0 ? 24 : 0 }));
 
-    expect(told(failing)).toEqual(["mount-failing auth/kubernetes/"]);
+    expect(reportedProblems(failing)).toEqual(["mount-failing auth/kubernetes/"]);
   });
 
   it("an outage outlasts a restart of Vault, and ends when its clients have given up", async () => {
@@ -77,9 +81,9 @@ describe.each(["vault", "openbao"])("by the recorded counters of %s", (product) 
     await play(3, instead("podLogin", "reviewerRefused"));
     restartVault();
 
-    expect(told((await play(60, instead("podLogin", "reviewerRefused"))).slice(-1))).toHaveLength(1);
-    expect(told((await play(20, { read: 60 })).slice(-1))).toHaveLength(1);
-    expect(told((await play(21, { read: 60 })).slice(-1))).toEqual([]);
+    expect(reportedProblems((await play(60, instead("podLogin", "reviewerRefused"))).slice(-1))).toHaveLength(1);
+    expect(reportedProblems((await play(20, { read: 60 })).slice(-1))).toHaveLength(1);
+    expect(reportedProblems((await play(21, { read: 60 })).slice(-1))).toEqual([]);
   });
 
   it("a mount that fails from the moment when Vault is back is an outage too", async () => {
@@ -87,17 +91,19 @@ describe.each(["vault", "openbao"])("by the recorded counters of %s", (product) 
     state.at += 240_000;
     restartVault();
 
-    expect(told(await play(4, instead("credentials", "databasePasswordChanged")))).toEqual(["mount-failing database/"]);
+    expect(reportedProblems(await play(4, instead("credentials", "databasePasswordChanged")))).toEqual([
+      "mount-failing database/",
+    ]);
   });
 
-  it("an outage or slowness that was last seen hours ago is not told as present", async () => {
+  it("an outage or slowness that was last seen hours ago is not reported as present", async () => {
     const { play, state } = await watched();
     expect(
-      told(await play(4, { ...instead("podLogin", "reviewerRefused"), credentials: 0, databaseHangs: 15 })),
+      reportedProblems(await play(4, { ...instead("podLogin", "reviewerRefused"), credentials: 0, databaseHangs: 15 })),
     ).toHaveLength(2);
     state.at += 7_200_000;
 
-    expect(told(await play(1, USUAL))).toEqual([]);
+    expect(reportedProblems(await play(1, USUAL))).toEqual([]);
   });
 
   it("a mount of which half fails is degraded, and so is a quiet one whose clients keep retrying", async () => {
@@ -105,17 +111,21 @@ describe.each(["vault", "openbao"])("by the recorded counters of %s", (product) 
     const quiet = createReplay(product);
     await quiet.play(HOUR, (step) => ({ read: 60, credentials: step % 80 === 0 ? 1 : 0 }));
 
-    expect(told(await half.play(4, { ...USUAL, issuerNearItsEnd: 15 }))).toEqual(["mount-degraded pki-int/"]);
-    expect(told(await quiet.play(4, { read: 60, databasePasswordChanged: 15 }))).toEqual(["mount-degraded database/"]);
+    expect(reportedProblems(await half.play(4, { ...USUAL, issuerNearItsEnd: 15 }))).toEqual([
+      "mount-degraded pki-int/",
+    ]);
+    expect(reportedProblems(await quiet.play(4, { read: 60, databasePasswordChanged: 15 }))).toEqual([
+      "mount-degraded database/",
+    ]);
   });
 
-  it("an expired token is a refusal, told with its mount, also while a runbook looks every two seconds", async () => {
+  it("an expired token is a refusal, reported with its mount, also while a runbook polls every two seconds", async () => {
     const { play } = await watched({ read: 135 });
 
-    expect(told(await play(3, { read: 60, tokenExpires: 75 }))).toEqual(["clients-refused secret/"]);
+    expect(reportedProblems(await play(3, { read: 60, tokenExpires: 75 }))).toEqual(["clients-refused secret/"]);
     const quick = await play(30, (step) => (step % 2 === 0 ? { read: 16 } : { tokenExpires: 20 }), 2000);
     expect(quick.map(({ problems }) => problems.length)).not.toContain(0);
-    expect(told((await play(2, { read: 135 })).slice(-1))).toEqual([]);
+    expect(reportedProblems((await play(2, { read: 135 })).slice(-1))).toEqual([]);
   });
 
   it("failures that began before the first look are unknown at the second, and then found", async () => {
@@ -126,7 +136,7 @@ describe.each(["vault", "openbao"])("by the recorded counters of %s", (product) 
     const [, second, ...later] = await play(5, { reviewerRefused: 30 });
 
     expect(second.unknown.map(({ name }) => name)).toEqual(["mount-failing"]);
-    expect(told(later)).toEqual(["mount-failing auth/kubernetes/"]);
+    expect(reportedProblems(later)).toEqual(["mount-failing auth/kubernetes/"]);
   });
 
   it.each<[string, Traffic]>([
@@ -137,22 +147,22 @@ describe.each(["vault", "openbao"])("by the recorded counters of %s", (product) 
     ["a few requests name no mount", { ...USUAL, missingMount: 5 }],
     ["the roles of a mount are read, and nothing else", { ...USUAL, credentials: 0, readRole: 2 }],
     ["secret IDs are made for a later job", { ...USUAL, jobLogin: 0, secretId: 30 }],
-  ])("nothing is told if %s", async (_what, traffic) => {
+  ])("nothing is reported if %s", async (_what, traffic) => {
     const { play } = await watched({ ...USUAL, login: 0.2 });
 
-    expect(told(await play(HOUR, traffic))).toEqual([]);
+    expect(reportedProblems(await play(HOUR, traffic))).toEqual([]);
   });
 
-  it("nothing is told of a backend that fails for half a minute, nor of failures long after a job has ended", async () => {
+  it("nothing is reported of a backend that fails for half a minute, nor of failures long after a job has ended", async () => {
     const { play } = await watched();
 
-    expect(told(await play(2, instead("credentials", "databasePasswordChanged")))).toEqual([]);
+    expect(reportedProblems(await play(2, instead("credentials", "databasePasswordChanged")))).toEqual([]);
     await play(4, { ...USUAL, podLogin: 8 });
     await play(12, { ...USUAL, podLogin: 0 });
-    expect(told(await play(20, { ...USUAL, podLogin: 0, reviewerRefused: 7 }))).toEqual([]);
+    expect(reportedProblems(await play(20, { ...USUAL, podLogin: 0, reviewerRefused: 7 }))).toEqual([]);
   });
 
-  it("nothing is told when Vault forgets the series of an idle mount", async () => {
+  it("nothing is reported when Vault forgets the series of an idle mount", async () => {
     const { play, totals } = await watched();
 
     const judgements = await play(40, (step) => {
@@ -161,32 +171,35 @@ describe.each(["vault", "openbao"])("by the recorded counters of %s", (product) 
       return step % 2 === 0 ? { podLogin: 30, certificate: 15 } : { read: 60, podLogin: 30 };
     });
 
-    expect(told(judgements)).toEqual([]);
+    expect(reportedProblems(judgements)).toEqual([]);
   });
 
-  it.each([1, 2, 3])("nothing is told in six hours of bursts, jobs, mistakes and restarts: seed %d", async (seed) => {
-    const { play, restartVault } = createReplay(product);
-    const dice = createDice(seed);
-    const burst = (chance: number, most: number): number => (dice.chance(chance) ? dice.between(1, most) : 0);
-    let jobSteps = 0;
+  it.each([1, 2, 3])(
+    "nothing is reported in six hours of bursts, jobs, mistakes and restarts: seed %d",
+    async (seed) => {
+      const { play, restartVault } = createReplay(product);
+      const dice = createDice(seed);
+      const burst = (chance: number, most: number): number => (dice.chance(chance) ? dice.between(1, most) : 0);
+      let jobSteps = 0;
 
-    const judgements = await play(6 * HOUR, () => {
-      if (dice.chance(0.005)) restartVault();
-      jobSteps = jobSteps > 0 ? jobSteps - 1 : burst(0.02, 30);
-      const job = jobSteps > 0 ? 40 : 0;
-      const work = { read: burst(0.8, 200), podLogin: job + burst(0.3, 30), jobLogin: job, credentials: job };
-      const mistakes = { wrongPassword: burst(0.3, 6), reviewerRefused: burst(0.1, 3), tokenExpires: burst(0.2, 10) };
-      return {
-        ...work,
-        ...mistakes,
-        login: job + burst(0.1, 2),
-        missingSecret: burst(0.5, 50),
-        missingMount: burst(0.2, 8),
-      };
-    });
+      const judgements = await play(6 * HOUR, () => {
+        if (dice.chance(0.005)) restartVault();
+        jobSteps = jobSteps > 0 ? jobSteps - 1 : burst(0.02, 30);
+        const job = jobSteps > 0 ? 40 : 0;
+        const work = { read: burst(0.8, 200), podLogin: job + burst(0.3, 30), jobLogin: job, credentials: job };
+        const mistakes = { wrongPassword: burst(0.3, 6), reviewerRefused: burst(0.1, 3), tokenExpires: burst(0.2, 10) };
+        return {
+          ...work,
+          ...mistakes,
+          login: job + burst(0.1, 2),
+          missingSecret: burst(0.5, 50),
+          missingMount: burst(0.2, 8),
+        };
+      });
 
-    expect(told(judgements)).toEqual([]);
-  });
+      expect(reportedProblems(judgements)).toEqual([]);
+    },
+  );
 
   it("only the name of a PKI mount is asked for, once; without the permission it is guessed", async () => {
     const [named, denied] = [createReplay(product), createReplay(product)];
@@ -213,7 +226,7 @@ describe.each(["vault", "openbao"])("by the recorded counters of %s", (product) 
 
     expect(problems).toMatchObject([{ name: "mount-slow", mount: "database/", forbids: [{ remedy: "step-down" }] }]);
     expect(problems[0].detail).toMatch(/^12 are waiting, the oldest for 1\ds$/u);
-    expect(told(await play(1, USUAL))).toEqual([]);
+    expect(reportedProblems(await play(1, USUAL))).toEqual([]);
   });
 
   it("a look that found nothing does not hide a hang that begins just after it", async () => {
@@ -224,7 +237,7 @@ describe.each(["vault", "openbao"])("by the recorded counters of %s", (product) 
     answers.set("sys/in-flight-req", JSON.parse(fixture("in-flight.json")));
     setInFlight(12);
 
-    expect(told(await play(1, { ...USUAL, credentials: 0 }))).toEqual(["mount-slow database/"]);
+    expect(reportedProblems(await play(1, { ...USUAL, credentials: 0 }))).toEqual(["mount-slow database/"]);
   });
 
   it("requests that hang for a minute and then time out are an outage", async () => {
@@ -237,7 +250,7 @@ describe.each(["vault", "openbao"])("by the recorded counters of %s", (product) 
       return instead("credentials", "databasePasswordChanged");
     });
 
-    expect(told(judgements)).toContain("mount-failing database/");
+    expect(reportedProblems(judgements)).toContain("mount-failing database/");
   });
 
   it("subscriptions that stay open are looked at once", async () => {
@@ -247,7 +260,7 @@ describe.each(["vault", "openbao"])("by the recorded counters of %s", (product) 
     answers.set("sys/in-flight-req", Object.fromEntries(times.map(open).entries()));
     setInFlight(20);
 
-    expect(told(await play(HOUR, USUAL))).toEqual([]);
+    expect(reportedProblems(await play(HOUR, USUAL))).toEqual([]);
     expect(asked.filter((path) => path === "sys/in-flight-req")).toHaveLength(1);
   });
 
@@ -255,11 +268,11 @@ describe.each(["vault", "openbao"])("by the recorded counters of %s", (product) 
     const { play, setInFlight } = await watched();
     setInFlight(12);
 
-    expect(told(await play(2, instead("credentials", "databaseHangs")))).toEqual([]);
-    expect(told((await play(HOUR, instead("credentials", "databaseHangs"))).slice(-1))).toEqual([
+    expect(reportedProblems(await play(2, instead("credentials", "databaseHangs")))).toEqual([]);
+    expect(reportedProblems((await play(HOUR, instead("credentials", "databaseHangs"))).slice(-1))).toEqual([
       "mount-slow database/",
     ]);
-    expect(told(await play(1, USUAL))).toEqual([]);
+    expect(reportedProblems(await play(1, USUAL))).toEqual([]);
   });
 });
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { createDice } from "../../support/dice.ts";
-import { createReplay, told, type Traffic } from "./replay.ts";
+import { createReplay, reportedProblems, type Traffic } from "./replay.ts";
 
 const HOUR = 240;
 const HANDLED = "vault_core_handle_request_count";
@@ -35,42 +35,42 @@ describe.each(["vault", "openbao"])("requests that reach no mount of %s", (produ
   const watched = async () => {
     const cluster = createCluster(product);
     cluster.answers.set("sys/mounts", { data: { "team-kv/": {}, "secret/": {} } });
-    expect(told(await cluster.play(20, { read: 9000 }, () => cluster.answer("team_kv", 15)))).toEqual([]);
+    expect(reportedProblems(await cluster.play(20, { read: 9000 }, () => cluster.answer("team_kv", 15)))).toEqual([]);
     return cluster;
   };
 
   it.each(["tokenExpires", "missingMount"])(
-    "are told with the small mount that lost them, for as long as that lasts: %s",
+    "are reported with the small mount that lost them, for as long as that lasts: %s",
     async (batch) => {
       const { play, answer, answers } = await watched();
       answers.set("sys/mounts", { data: { "secret/": {} } });
       const failing = { read: 9000, [batch]: 15 * share };
 
-      expect(told(await play(2, failing))).toEqual([]);
+      expect(reportedProblems(await play(2, failing))).toEqual([]);
       expect((await play(1, failing))[0].problems).toMatchObject([
         { name: "clients-refused", mount: "team-kv/", detail: "requests that reach team-kv/ fell from 1/s to 0" },
       ]);
-      expect((await play(2 * HOUR, failing)).map((each) => told([each]).length)).not.toContain(0);
-      expect(told(await play(4, { read: 9000 }, () => answer("team_kv", 15)))).toEqual([]);
+      expect((await play(2 * HOUR, failing)).map((each) => reportedProblems([each]).length)).not.toContain(0);
+      expect(reportedProblems(await play(4, { read: 9000 }, () => answer("team_kv", 15)))).toEqual([]);
     },
   );
 
-  it("are told with their mount three minutes after its traffic has trebled", async () => {
+  it("are reported with their mount three minutes after its traffic has trebled", async () => {
     const { play, answer } = await watched();
     await play(12, { read: 9000 }, () => answer("team_kv", 45));
 
     const judgements = await play(3, { read: 9000, tokenExpires: 30 * share }, () => answer("team_kv", 15));
 
-    expect(told(judgements)).toEqual(["clients-refused team-kv/"]);
+    expect(reportedProblems(judgements)).toEqual(["clients-refused team-kv/"]);
   });
 
-  it("are still told after an election", async () => {
+  it("are still reported after an election", async () => {
     const { play, restartVault } = await watched();
     const failing = { read: 9000, tokenExpires: 15 * share };
     await play(3, failing);
     restartVault();
 
-    expect((await play(4, failing)).map((each) => told([each]).join())).toEqual(
+    expect((await play(4, failing)).map((each) => reportedProblems([each]).join())).toEqual(
       Array.from({ length: 4 }, () => "clients-refused team-kv/"),
     );
   });
@@ -78,8 +78,8 @@ describe.each(["vault", "openbao"])("requests that reach no mount of %s", (produ
   it("are not held against a mount whose job has ended before", async () => {
     const { play } = await watched();
 
-    expect(told(await play(8, { read: 9000 }))).toEqual([]);
-    expect(told(await play(HOUR, { read: 9000, tokenExpires: 15 * share }))).toEqual([]);
+    expect(reportedProblems(await play(8, { read: 9000 }))).toEqual([]);
+    expect(reportedProblems(await play(HOUR, { read: 9000, tokenExpires: 15 * share }))).toEqual([]);
   });
 
   it.each([1, 7])("are not held against one of many mounts whose requests come by chance: seed %d", async (seed) => {
@@ -90,28 +90,32 @@ describe.each(["vault", "openbao"])("requests that reach no mount of %s", (produ
     };
     await play(40, {}, traffic);
 
-    expect(told(await play(40, { tokenExpires: 60 * share }, traffic))).toEqual([]);
+    expect(reportedProblems(await play(40, { tokenExpires: 60 * share }, traffic))).toEqual([]);
   });
 
-  it("are told if one of a mount's two roles is locked out", async () => {
+  it("are reported if one of a mount's two roles is locked out", async () => {
     const { play } = createCluster(product);
     await play(20, { read: 900, jobLogin: 30 });
 
-    expect(told(await play(4, { read: 900, jobLogin: 15, lockedOut: 15 }))).toEqual(["clients-refused auth/approle/"]);
+    expect(reportedProblems(await play(4, { read: 900, jobLogin: 15, lockedOut: 15 }))).toEqual([
+      "clients-refused auth/approle/",
+    ]);
   });
 
-  it("are told if the first requests go missing just before a reading, and their refusals come after it", async () => {
+  it("are reported if the first requests go missing just before a reading, and their refusals come after it", async () => {
     const { play, answer } = await watched();
     await play(1, { read: 9000 }, () => answer("team_kv", 13));
 
-    expect(told(await play(3, { read: 9000, tokenExpires: 15 * share }))).toEqual(["clients-refused team-kv/"]);
+    expect(reportedProblems(await play(3, { read: 9000, tokenExpires: 15 * share }))).toEqual([
+      "clients-refused team-kv/",
+    ]);
   });
 
-  it.each([0, 1, 2, 3, 4])("are told, and stay so, if the leader sees few of them in step %d", async (quiet) => {
+  it.each([0, 1, 2, 3, 4])("are reported, and stay so, if the leader sees few of them in step %d", async (quiet) => {
     const { play } = await watched();
     const seen = [];
     for (let step = 0; step < 8; step++)
-      seen.push(told(await play(1, { read: 9000, tokenExpires: step === quiet ? 1 : 15 * share })).join());
+      seen.push(reportedProblems(await play(1, { read: 9000, tokenExpires: step === quiet ? 1 : 15 * share })).join());
 
     expect(new Set(seen.slice(3))).toEqual(new Set(["clients-refused team-kv/"]));
   });
@@ -120,14 +124,16 @@ describe.each(["vault", "openbao"])("requests that reach no mount of %s", (produ
     const { play } = await watched();
     await play(1, { read: 9000, tokenExpires: 200 * share });
 
-    expect(told(await play(20, { read: 9000 }))).toEqual([]);
+    expect(reportedProblems(await play(20, { read: 9000 }))).toEqual([]);
   });
 
-  it("are no longer told once the clients have given up", async () => {
+  it("are no longer reported once the clients have given up", async () => {
     const { play } = await watched();
-    expect(told(await play(20, { read: 9000, tokenExpires: 15 * share }))).toEqual(["clients-refused team-kv/"]);
+    expect(reportedProblems(await play(20, { read: 9000, tokenExpires: 15 * share }))).toEqual([
+      "clients-refused team-kv/",
+    ]);
 
-    expect(told((await play(8, { read: 9000 })).slice(1))).toEqual([]);
+    expect(reportedProblems((await play(8, { read: 9000 })).slice(1))).toEqual([]);
   });
 
   it("name the quota that rejects them", async () => {
@@ -147,7 +153,7 @@ describe.each(["vault", "openbao"])("requests that reach no mount of %s", (produ
   it("do not blame a quota that has always rejected as many", async () => {
     const { play, throttle, answer } = createCluster(product);
     const usual = (): void => throttle("crawler", 100);
-    expect(told(await play(40, { read: 900 }, () => [usual(), answer("team", 30)]))).toEqual([]);
+    expect(reportedProblems(await play(40, { read: 900 }, () => [usual(), answer("team", 30)]))).toEqual([]);
 
     const [{ problems }] = (await play(3, { read: 900, tokenExpires: 30 * share }, usual)).slice(-1);
 
@@ -165,15 +171,15 @@ describe("client errors of a mount that counts no successes", () => {
   it.each([
     [400, "400 for 15 % of 615 requests, usually 0 %; at one of transit/, secret/, sys/"],
     [404, "2/s that used to succeed; at one of transit/, secret/, sys/"],
-  ])("are told if %d takes the place of successes, until it ends", async (code, detail) => {
+  ])("are reported if %d takes the place of successes, until it ends", async (code, detail) => {
     const { play, answer } = await watched();
     const fail = async (steps: number) =>
       await play(steps, { read: 90, podLogin: 60 }, () => answer("transit", 30, code));
 
-    expect(told(await fail(2))).toEqual([]);
+    expect(reportedProblems(await fail(2))).toEqual([]);
     expect((await fail(1))[0].problems).toMatchObject([{ name: "client-errors", detail }]);
-    expect(told((await fail(2 * HOUR)).slice(-1))).toEqual(["client-errors"]);
-    expect(told(await play(4, { read: 90, podLogin: 60 }, () => answer("transit", 30)))).toEqual([]);
+    expect(reportedProblems((await fail(2 * HOUR)).slice(-1))).toEqual(["client-errors"]);
+    expect(reportedProblems(await play(4, { read: 90, podLogin: 60 }, () => answer("transit", 30)))).toEqual([]);
   });
 
   it.each([
@@ -184,7 +190,9 @@ describe("client errors of a mount that counts no successes", () => {
     answers.clear();
     await play(20, { read: 90, [batch]: 30 });
 
-    expect(told(await play(8, { read: 90 }, () => answer(key, 30, code, verb)))).toEqual([`mount-failing ${mount}`]);
+    expect(reportedProblems(await play(8, { read: 90 }, () => answer(key, 30, code, verb)))).toEqual([
+      `mount-failing ${mount}`,
+    ]);
   });
 
   it.each([
@@ -197,16 +205,16 @@ describe("client errors of a mount that counts no successes", () => {
       const database = { credentials: 5, readRole: 30 };
       await play(20, { ...database, [before]: 60 });
 
-      expect(told(await play(8, { ...database, [batch]: 60 }))).toEqual([problem]);
+      expect(reportedProblems(await play(8, { ...database, [batch]: 60 }))).toEqual([problem]);
     },
   );
 
   it.each<[string, Traffic]>([
     ["a new client asks for secrets that are missing", { read: 90, podLogin: 60, missingSecret: 300 }],
     ["many passwords are wrong", { read: 90, podLogin: 60, login: 30, wrongPassword: 60 }],
-  ])("are not told if %s", async (_what, traffic) => {
+  ])("are not reported if %s", async (_what, traffic) => {
     const { play, answer } = await watched();
 
-    expect(told(await play(HOUR, traffic, () => answer("transit", 30)))).toEqual([]);
+    expect(reportedProblems(await play(HOUR, traffic, () => answer("transit", 30)))).toEqual([]);
   });
 });

@@ -108,8 +108,8 @@ export function createReplay(product: string) {
   };
 }
 
-/** Every problem that was told at any step, each with its mount. */
-export function told(judgements: readonly Judgement[]): readonly string[] {
+/** Every problem that was reported at any step, each with its mount. */
+export function reportedProblems(judgements: readonly Judgement[]): readonly string[] {
   const all = judgements.flatMap(({ problems }) => problems.map(({ name, mount = "" }) => `${name} ${mount}`.trim()));
   return [...new Set(all)];
 }

@@ -16,7 +16,7 @@ it.each([
   expect(found(auditDeviceBlocks, answering(answer))).toEqual(there ? [["vault-0"]] : []);
 });
 
-it("names the device that stood still when its counters were last told", () => {
+it("names the device that stood still when its counters were last reported", () => {
   const devices = [
     { path: "file/", written: 90, missed: 0 },
     { path: "pipe/", written: 40, missed: 3 },

@@ -45,7 +45,7 @@ it.each(["refuses-us", "unreached"] as const)(
   "is not there while OpenBao's standbys follow a leader that we cannot ask: %s",
   (leader) => {
     let before: Memory | undefined;
-    const told = [100, 120, 140].map((index, turn) => {
+    const reported = [100, 120, 140].map((index, turn) => {
       const standby = {
         health: { haConnectionHealthy: undefined },
         leader: { raftCommittedIndex: index, raftAppliedIndex: index },
@@ -60,6 +60,6 @@ it.each(["refuses-us", "unreached"] as const)(
       return judgement.problems.filter(({ severity }) => severity === "critical");
     });
 
-    expect(told.at(-1)).toEqual([]);
+    expect(reported.at(-1)).toEqual([]);
   },
 );

@@ -11,7 +11,7 @@ it("says when the key service could last be used, and lets no node be restarted"
   expect(judged(away, { problem: keyServiceAway }).problems).toMatchObject([{ forbids: [{ remedy: "restart" }] }]);
 });
 
-it("is unknown, not absent, if the leader did not tell how it is unsealed", async () => {
+it("is unknown, not absent, if the leader did not report how it is unsealed", async () => {
   const reads = {
     active: async () => ({ name: "vault-0" }),
     look: { nodes: [{ name: "vault-0", contact: "answers", word: { state: "active", seal: undefined } }] },
@@ -20,7 +20,7 @@ it("is unknown, not absent, if the leader did not tell how it is unsealed", asyn
   await expect(keyService.read(reads, undefined)).rejects.toThrow("it did not answer sys/seal-status");
 });
 
-it("goes by the series of all seals: that of a single one tells an outage that is over", () => {
+it("goes by the series of all seals: that of a single one reports an outage that is over", () => {
   const name = "seal_unreachable_time";
   const single = { name, labels: { cluster: "c", seal_wrapper_name: "transit" }, value: 92_531 };
 

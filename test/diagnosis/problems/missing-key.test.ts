@@ -16,7 +16,7 @@ it("is there when a standby cannot decrypt who leads, and not for another error"
   expect(found(missingKey, { nodes })).toEqual([["vault-2", "it has no key of term 23"]]);
 });
 
-it("is told in place of cut-off-standby", () => {
+it("is reported in place of cut-off-standby", () => {
   const { problems, consequences } = judged({ nodes: { "vault-2": WITHOUT_KEY } });
 
   expect(problems.map(({ name }) => name)).toEqual(["missing-key"]);

@@ -12,12 +12,12 @@ const refusal = (differs: object) =>
     ...differs,
   }) as const;
 
-const told = (node: NodeSketch): readonly string[] =>
+const reported = (node: NodeSketch): readonly string[] =>
   judged({ nodes: { "vault-2": node } }).problems.map(({ name }) => name);
 
 it("gives the reason when a proxy answers in place of a standby", () => {
   expect(found(refusingNode, { nodes: { "vault-2": "refuses-us" } })).toEqual([["vault-2", "vault-2 is refuses-us"]]);
-  expect(told("refuses-us")).toEqual(["refusing-node"]);
+  expect(reported("refuses-us")).toEqual(["refusing-node"]);
 });
 
 it.each([
@@ -27,6 +27,6 @@ it.each([
   ["certificate-unknown-authority", { certificate: certificate({ trusted: false }) }],
   ["client-certificate-refused", { certificate: certificate(), refusals: [refusal({ obstacle: "connection-ended" })] }],
   ["request-limit", { refusals: [refusal({ reason: "rate-limited" })] }],
-])("is not told beside %s, which names the cause", (cause, view) => {
-  expect(told({ silence: "refuses-us", view })).toEqual([cause]);
+])("is not reported beside %s, which names the cause", (cause, view) => {
+  expect(reported({ silence: "refuses-us", view })).toEqual([cause]);
 });

@@ -7,7 +7,7 @@ it.each([
   { name: "a small part of many", all: 10_000, failed: 150, told: [] },
   { name: "one client's mistakes", all: 40, failed: 9, told: [] },
   { name: "none, when nothing was asked", all: 0, failed: 0, told: [] },
-])("tells of $name", ({ all, failed, told }) => {
+])("reports $name", ({ all, failed, told }) => {
   const from = { at: NOW - 60_000, all: 1000, failed: 5 };
   const now = { at: NOW, all: 1000 + all, failed: 5 + failed };
 

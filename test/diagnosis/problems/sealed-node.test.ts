@@ -4,7 +4,7 @@ import { found, member } from "../seen.ts";
 
 const nodes = { "vault-2": { state: "sealed", seal: { progress: 1 } } } as const;
 
-it("tells how far the key shares are", () => {
+it("reports the unseal progress", () => {
   expect(found(sealedNode, { nodes })).toEqual([["vault-2", "1 of 2 key shares entered"]]);
   expect(found(sealedNode, { nodes: { "vault-2": { state: "sealed", seal: { type: "awskms" } } } })).toEqual([
     ["vault-2", "auto-unseal by awskms"],

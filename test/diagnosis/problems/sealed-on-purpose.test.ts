@@ -4,7 +4,7 @@ import type { FactReads } from "../../../src/diagnosis/fact.ts";
 import { operations } from "../../../src/diagnosis/facts/operations.ts";
 import type { Judgement } from "../../../src/diagnosis/judge.ts";
 import type { RecordedRun } from "../../../src/diagnosis/recorded-run.ts";
-import { tellCluster } from "../../../src/diagnosis/told-cluster.ts";
+import { buildStatusView } from "../../../src/diagnosis/status-view.ts";
 import { clusterPanel } from "../../../src/web/pages/cluster-panel.ts";
 import { judged, NOW, seen, type Sketch } from "../seen.ts";
 
@@ -45,7 +45,7 @@ async function look(
 }
 
 const status = async (...given: Parameters<typeof look>): Promise<string> =>
-  renderStatus(tellCluster(await look(...given))).join("\n");
+  renderStatus(buildStatusView(await look(...given))).join("\n");
 
 describe("a seal on purpose", () => {
   it.each([
@@ -99,9 +99,9 @@ describe("a seal on purpose", () => {
   });
 
   it("names nobody to a visitor who is not signed in", async () => {
-    const told = tellCluster(await look(ALL, [SEAL]));
+    const view = buildStatusView(await look(ALL, [SEAL]));
     const panel = (mayRead: boolean): string =>
-      JSON.stringify(clusterPanel({ told, measures: undefined }, { mayRead } as Parameters<typeof clusterPanel>[1]));
+      JSON.stringify(clusterPanel({ view, measures: undefined }, { mayRead } as Parameters<typeof clusterPanel>[1]));
     expect(panel(true)).toContain(SENTENCE);
     expect(panel(false)).toContain("Do not unseal.");
     expect(panel(false)).not.toMatch(/alice|run-1/u);

@@ -28,7 +28,7 @@ it.each([
   ["an unknown error of an unknown storage", saying("internal error"), undefined, false],
   ["a missing key", saying("no decryption key available for term 2"), "consul", false],
   ["a proxy's error", saying("bad gateway", 502), "consul", false],
-])("tells whether %s is an outage", (_, node, storage, isOutage) => {
+])("reports whether %s is an outage", (_, node, storage, isOutage) => {
   expect(ofStorage({ nodes: all(node), last: on(storage) }).map(({ name }) => name)).toEqual(
     isOutage ? ["storage-down"] : [],
   );

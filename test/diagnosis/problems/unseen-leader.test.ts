@@ -20,7 +20,7 @@ it("is there when the named leader refuses us, and its standbys have lost it", (
   ]);
 });
 
-it("believes one standby of OpenBao, which tells of no heartbeat, only while it gets new data", () => {
+it("believes one standby of OpenBao, which reports no heartbeat, only while it gets new data", () => {
   const standby = { health: { haConnectionHealthy: undefined } };
   const nodes = { "vault-0": "refuses-us", "vault-1": "refuses-us", "vault-2": standby } as const;
   const value = { leaderIndex: undefined, nodes: { "vault-2": { index: 90, standsSince: undefined } } };

@@ -84,7 +84,7 @@ sealwatch_backup_listing_failures_total{vault_cluster="prod",destination="nfs"} 
     );
   });
 
-  it("tells of a destination that cannot be listed without its old numbers, and loses no other", async () => {
+  it("reports a destination that cannot be listed without its old numbers, and loses no other", async () => {
     const lost = fakeWatch({ failure: LOST, listedAt: NOW - 600_000, durationMs: 5, failures: 3 }, "lost");
     const collector = createBackupCollector([lost, fakeWatch({ listing: EMPTY, listedAt: NOW, durationMs: 1 })]);
 
@@ -165,7 +165,7 @@ describe("backup collector, of verification", () => {
     expect(await shown(ahead, /raft_index|at_risk|seal_info/u)).toEqual(["sealwatch_backup_raft_index 101"]);
   });
 
-  it("calls a backup over the budget unverified, and tells nothing of its content", async () => {
+  it("calls a backup over the budget unverified, and reports nothing of its content", async () => {
     const watch = provenWatch(NOW, { doubt: "budget", verification: { result: "budget", why: "too large" } });
 
     expect(await shown(watch, /(?:result|unverified).* 1$|raft_index|at_risk|seal_info/u)).toEqual([

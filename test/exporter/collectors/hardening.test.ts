@@ -57,7 +57,7 @@ describe("the collector hardening", () => {
     expect(started.world.reads).toBe(2);
   });
 
-  it("tries again after five minutes when the active node told nothing", async () => {
+  it("tries again after five minutes when the active node reported nothing", async () => {
     const none = { why: "no leader" };
     await using started = start({ auditDevices: none, policies: none, rootTokens: none });
 

@@ -45,7 +45,7 @@ sealwatch_cluster_leader_since_timestamp_seconds{vault_cluster="prod"} ${Date.UT
     );
   });
 
-  it("tells no time without high availability", async () => {
+  it("reports no time without high availability", async () => {
     const alone = { haEnabled: false, isSelf: true, activeTime: undefined };
     const cluster = fakeCluster({ nodes: [{ name: "vault-0", state: "active", leader: alone }] });
 

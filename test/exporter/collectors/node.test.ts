@@ -10,7 +10,7 @@ async function linesOf(nodes: readonly FakeNode[], collector = createNodeCollect
 }
 
 /** What the page says of one metric of `vault-0`: values by the labels besides cluster and node. */
-async function told(metric: string, node: Partial<FakeNode>): Promise<Readonly<Record<string, number>>> {
+async function reported(metric: string, node: Partial<FakeNode>): Promise<Readonly<Record<string, number>>> {
   return readMetric(await linesOf([{ name: "vault-0", state: "active", ...node }]), metric);
 }
 
@@ -87,7 +87,7 @@ describe("a node's state", () => {
     { name: "by its seal", seal: { removedFromCluster: true }, removed: 1 },
     { name: "not, by its own word", health: { removedFromCluster: false }, removed: 0 },
   ])("says that it was removed: $name", async ({ health = {}, seal = {}, removed }) => {
-    expect(await told("removed", { health, seal })).toEqual({ "": removed });
+    expect(await reported("removed", { health, seal })).toEqual({ "": removed });
   });
 
   it.each([
@@ -95,12 +95,12 @@ describe("a node's state", () => {
     { name: "its own word that it does not hear", health: { haConnectionHealthy: false }, healthy: 0 },
     { name: "its own word that it hears", health: { haConnectionHealthy: true }, healthy: 1 },
   ])("says whether a standby hears from the active node: $name", async ({ health, healthy }) => {
-    expect(await told("ha_connection_healthy", { state: "standby", health })).toEqual({ "": healthy });
+    expect(await reported("ha_connection_healthy", { state: "standby", health })).toEqual({ "": healthy });
   });
 
-  it("does not invent what OpenBao does not tell", async () => {
+  it("does not invent what OpenBao does not report", async () => {
     for (const metric of ["removed", "ha_connection_healthy", "performance_standby"]) {
-      expect(await told(metric, { state: "standby" })).toEqual({});
+      expect(await reported(metric, { state: "standby" })).toEqual({});
     }
   });
 
@@ -108,7 +108,7 @@ describe("a node's state", () => {
     { name: "is one", performanceStandby: true, value: 1 },
     { name: "is none", performanceStandby: false, value: 0 },
   ])("says that a node of Vault $name of the performance standbys", async ({ performanceStandby, value }) => {
-    expect(await told("performance_standby", { state: "standby", health: { performanceStandby } })).toEqual({
+    expect(await reported("performance_standby", { state: "standby", health: { performanceStandby } })).toEqual({
       "": value,
     });
   });
@@ -123,15 +123,15 @@ describe("a node's product, version and clock", () => {
       health: { hasVaultOnlyKeys: true, enterprise: true },
       labels: `product="vault",enterprise="true"`,
     },
-  ])("tells $name by the keys of its health", async ({ health, labels }) => {
-    expect(await told("product_info", { health })).toEqual({ [labels]: 1 });
+  ])("detects $name by the keys of its health", async ({ health, labels }) => {
+    expect(await reported("product_info", { health })).toEqual({ [labels]: 1 });
   });
 
   it("takes the version from the seal while the health does not come, and leaves a hidden one out", async () => {
     const hidden = { version: "" };
 
-    expect(await told("version_info", { health: hidden })).toEqual({ 'version="2.6.2"': 1 });
-    expect(await told("version_info", { health: hidden, seal: hidden })).toEqual({});
+    expect(await reported("version_info", { health: hidden })).toEqual({ 'version="2.6.2"': 1 });
+    expect(await reported("version_info", { health: hidden, seal: hidden })).toEqual({});
   });
 
   it.each([
@@ -139,7 +139,7 @@ describe("a node's product, version and clock", () => {
     { name: "ahead", serverTimeSeconds: NOW / 1000 + 90, skew: 90 },
     { name: "behind", serverTimeSeconds: NOW / 1000 - 7, skew: -7 },
   ])("measures a clock: $name", async ({ serverTimeSeconds, skew }) => {
-    expect(await told("clock_skew_seconds", { health: { serverTimeSeconds } })).toEqual({ "": skew });
+    expect(await reported("clock_skew_seconds", { health: { serverTimeSeconds } })).toEqual({ "": skew });
   });
 });
 
@@ -208,14 +208,14 @@ describe("a node's listener", () => {
     });
   });
 
-  it("tells how long each phase took, and leaves out those that came to no end", async () => {
-    expect(await told("probe_duration_seconds", {})).toEqual({
+  it("reports how long each phase took, and leaves out those that came to no end", async () => {
+    expect(await reported("probe_duration_seconds", {})).toEqual({
       'phase="resolve"': 0.001,
       'phase="connect"': 0.002,
       'phase="tls"': 0.004,
       'phase="health"': 0,
     });
-    expect(await told("probe_duration_seconds", { state: "frozen" })).toEqual({});
+    expect(await reported("probe_duration_seconds", { state: "frozen" })).toEqual({});
   });
 });
 
@@ -302,7 +302,7 @@ describe("the counts of a cluster", () => {
     });
   });
 
-  it("tell a real split, in which two nodes lead by their own word", async () => {
+  it("show a real split, in which two nodes claim to be active", async () => {
     const leader = { leaderAddress: "https://vault-1:8200" };
 
     expect(
@@ -310,7 +310,7 @@ describe("the counts of a cluster", () => {
     ).toMatchObject({ active_nodes: 2, leader_views: 2 });
   });
 
-  it("tell a standby that goes on naming a dead leader from a split", async () => {
+  it("distinguish a standby that goes on naming a dead leader from a split", async () => {
     expect(
       await counted(
         { name: "vault-0", state: "unreachable" },

@@ -29,16 +29,16 @@ function strokesOf(chart, color: string): number {
 }
 
 describe("drawing a chart as SVG", () => {
-  it("tells the value at the start and now of every line, in one unit", () => {
+  it("shows the value at the start and now of every line, in one unit", () => {
     const texts = textsOf(latency);
     expect(texts).toEqual(expect.arrayContaining(["start", "now", "vault-0", "4 ms", "420 ms", "vault-1", "8 ms"]));
   });
 
-  it("tells the time in UTC, with the day", () => {
+  it("shows the time in UTC, with the day", () => {
     expect(textsOf(latency)).toEqual(expect.arrayContaining(["22 Nov 2026, UTC", "02:00", "02:30"]));
   });
 
-  it("tells both days of a night", () => {
+  it("shows both dates of a range that spans midnight", () => {
     const night = chartOf({
       series: [
         {

@@ -29,7 +29,7 @@ const clusters = [{ name: "prod", nodes: [{ name: "a", address: "https://a.examp
 const parse = (sections: object) => Config.parse({ clusters, ...sections });
 const callOf = (url: string, keys: object) => {
   const [call] = parse({ calls: [{ name: "a", description: "A", danger: "reading", http: { url, ...keys } }] }).calls;
-  return fillHttp({ call: call, values: {} }, "call", call.http);
+  return fillHttp({ call, values: {} }, "call", call.http);
 };
 
 type Ask = (url: string, keys: object, env: Record<string, string>) => Promise<unknown>;
@@ -88,7 +88,7 @@ describe.each(Object.entries(WITH_LOGIN))("%s", (_section, ask) => {
     expect(words).not.toMatch(new RegExp(`canary|${btoa(`sw:${CANARY}`)}`, "u"));
   });
 
-  it("uses the environment's proxy only if it is told to", async () => {
+  it("uses the environment's proxy only if it is configured to", async () => {
     await using server = await startRawServer(json(200, {}));
     await using proxy = await startTunnelProxy();
     await wordsOf(async () => await ask(server.address, {}, { HTTP_PROXY: proxy.host }));

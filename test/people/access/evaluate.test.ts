@@ -6,13 +6,13 @@ import {
   type ListedPerson,
   type Roster,
 } from "../../../src/people/access/roster.ts";
-import type { Told } from "../../../src/people/access/sources.ts";
+import type { LookupResult } from "../../../src/people/access/sources.ts";
 
 const person = { id: "alice", name: "alice" };
 const alice: ListedPerson = { name: "alice", slack: "U0ALICE", groups: [] };
-const inside = (): Told<boolean> => ({ told: true, value: true });
-const outside = (): Told<boolean> => ({ told: true, value: false });
-const silent = (): Told<boolean> => ({ told: false, why: "could not be read from Slack since noon" });
+const inside = (): LookupResult<boolean> => ({ ok: true, value: true });
+const outside = (): LookupResult<boolean> => ({ ok: true, value: false });
+const silent = (): LookupResult<boolean> => ({ ok: false, why: "could not be read from Slack since noon" });
 
 const group = (parts: Partial<ListedGroup>): ListedGroup => ({ name: "dba", people: [], ...parts });
 const fromSlack = group({ name: "dba", role: "approver", slackUserGroup: "S0DBA0" });

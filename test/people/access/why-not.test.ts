@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { whyNot, type Actor, type Demand } from "../../../src/people/access/person.ts";
 
 const bob: Actor = { id: "bob", name: "bob", role: "responder", groups: [] };
-const told: Actor = { ...bob, standing: { source: "access.people", untold: [] } };
+const withProvenance: Actor = { ...bob, standing: { source: "access.people", untold: [] } };
 const demand: Demand = { verb: "approve", role: "approver" };
 
 const rows: readonly {
@@ -27,7 +27,7 @@ const rows: readonly {
   },
   {
     name: "the role that they have, and by what",
-    by: told,
+    by: withProvenance,
     demand,
     words: "bob may not approve; the role approver is needed; bob has the role responder (access.people)",
   },
@@ -39,7 +39,7 @@ const rows: readonly {
   },
   {
     name: "the missing group, and those that they are in",
-    by: { ...told, role: "approver", groups: ["ops", "night"] },
+    by: { ...withProvenance, role: "approver", groups: ["ops", "night"] },
     demand: { ...demand, groups: ["dba", "security"] },
     words:
       "bob may not approve; someone in dba or security is needed; bob has the role approver (access.people) and is in ops, night",
@@ -52,7 +52,10 @@ const rows: readonly {
   },
   {
     name: "what could not be found out",
-    by: { ...told, standing: { source: "access.people", untold: ["whether they are in group dba is not known"] } },
+    by: {
+      ...withProvenance,
+      standing: { source: "access.people", untold: ["whether they are in group dba is not known"] },
+    },
     demand,
     words:
       "bob may not approve; the role approver is needed; bob has the role responder (access.people); whether they are in group dba is not known",

@@ -47,12 +47,12 @@ describe("groups", () => {
     [{}, [expect.stringContaining("sent no claim groups")]],
     [{ hasgroups: true }, [expect.stringContaining("too many")]],
     [{ _claim_names: { groups: "src1" } }, [expect.stringContaining("too many")]],
-  ])("of %j come with their note", (token, untold) => {
-    expect(personOf(token, {}, wanted).untold).toEqual(untold);
+  ])("of %j come with their note", (token, notes) => {
+    expect(personOf(token, {}, wanted).untold).toEqual(notes);
   });
 });
 
-it("wants userinfo for a token with nothing but sub, to tell who else that person is", () => {
+it("wants userinfo for a token with nothing but sub, to find that person's other accounts", () => {
   const wanted = { ...WANTED, subjectClaim: "sub" };
 
   expect([isComplete({ sub: "u1" }, wanted), isComplete({ sub: "u1", email: bob }, wanted)]).toEqual([false, true]);

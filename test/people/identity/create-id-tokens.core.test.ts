@@ -131,7 +131,7 @@ describe("a good ID token", () => {
       has: false,
     },
     { name: "not as a number of the same look", claims: { groups: [1] }, claim: { value: "1" }, has: false },
-  ])("tells of groups $name", async ({ claims, claim, has }) => {
+  ])("reports groups $name", async ({ claims, claim, has }) => {
     await using issuer = await startIssuer();
     const { hasClaim } = await verify(issuer, { claims });
     expect(hasClaim(claim)).toBe(has);

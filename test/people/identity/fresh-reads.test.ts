@@ -33,31 +33,31 @@ function open() {
   return { read, asked, failures, source, pass, setClock };
 }
 
-const told = (value: number): object => ({ told: true, value });
-const untold = (since: number): object => ({ told: false, since, failure: { reason: "unreachable" } });
+const known = (value: number): object => ({ ok: true, value });
+const unavailable = (since: number): object => ({ ok: false, since, failure: { reason: "unreachable" } });
 
 describe("createFreshReads", () => {
   it("asks once for half a minute, and then again", async () => {
     const { read, asked, pass } = open();
-    expect(await read("a")).toEqual(told(1));
+    expect(await read("a")).toEqual(known(1));
     pass(30_000);
-    expect(await read("a")).toEqual(told(1));
+    expect(await read("a")).toEqual(known(1));
     pass(1);
-    expect(await read("a")).toEqual(told(2));
+    expect(await read("a")).toEqual(known(2));
     expect(asked).toHaveLength(2);
   });
 
   it("keeps keys apart", async () => {
     const { read } = open();
-    expect(await read("a")).toEqual(told(1));
-    expect(await read("b")).toEqual(told(2));
-    expect(await read("a")).toEqual(told(1));
+    expect(await read("a")).toEqual(known(1));
+    expect(await read("b")).toEqual(known(2));
+    expect(await read("a")).toEqual(known(1));
   });
 
   it("asks once for a hundred who come at once", async () => {
     const { read, asked } = open();
     const answers = await Promise.all(Array.from({ length: 100 }, async () => await read("a")));
-    expect(answers).toEqual(Array.from({ length: 100 }, () => told(1)));
+    expect(answers).toEqual(Array.from({ length: 100 }, () => known(1)));
     expect(asked).toHaveLength(1);
   });
 
@@ -66,15 +66,15 @@ describe("createFreshReads", () => {
     await read("a");
     source.fails = true;
     pass(60_000);
-    expect(await read("a")).toEqual(told(1));
+    expect(await read("a")).toEqual(known(1));
     pass(1);
-    expect(await read("a")).toMatchObject(untold(T0 + 60_000));
+    expect(await read("a")).toMatchObject(unavailable(T0 + 60_000));
   });
 
   it("has no answer when there never was one", async () => {
     const { read, source } = open();
     source.fails = true;
-    expect(await read("a")).toMatchObject(untold(T0));
+    expect(await read("a")).toMatchObject(unavailable(T0));
   });
 
   it("says since when asking fails, and tells of it once", async () => {
@@ -82,14 +82,14 @@ describe("createFreshReads", () => {
     source.fails = true;
     await read("a");
     pass(120_000);
-    expect(await read("a")).toMatchObject(untold(T0));
+    expect(await read("a")).toMatchObject(unavailable(T0));
     expect(failures).toEqual(["a unreachable"]);
     source.fails = false;
     pass(5001);
-    expect(await read("a")).toMatchObject({ told: true });
+    expect(await read("a")).toMatchObject({ ok: true });
     source.fails = true;
     pass(61_000);
-    expect(await read("a")).toMatchObject(untold(T0 + 120_000 + 5001 + 61_000));
+    expect(await read("a")).toMatchObject(unavailable(T0 + 120_000 + 5001 + 61_000));
     expect(failures).toEqual(["a unreachable", "a unreachable"]);
   });
 
@@ -106,17 +106,17 @@ describe("createFreshReads", () => {
   it("counts an answer's age from the question, so that a slow one is old when it comes", async () => {
     const { read, source } = open();
     source.takesMs = 60_001;
-    expect(await read("a")).toMatchObject({ told: false, failure: { reason: "timeout" } });
+    expect(await read("a")).toMatchObject({ ok: false, failure: { reason: "timeout" } });
   });
 
   it("asks again after the clock was set back, for nobody knows then how old the answer is", async () => {
     const { read, source, setClock } = open();
     await read("a");
     setClock(-1);
-    expect(await read("a")).toEqual(told(2));
+    expect(await read("a")).toEqual(known(2));
     setClock(-1);
     source.fails = true;
-    expect(await read("a")).toMatchObject({ told: false });
+    expect(await read("a")).toMatchObject({ ok: false });
   });
 
   it("is not fooled by a clock that was set back and has caught up", async () => {
@@ -126,7 +126,7 @@ describe("createFreshReads", () => {
     pass(50_000);
     setClock(-40_000);
     pass(40_000);
-    expect(await read("a")).toMatchObject({ told: false });
+    expect(await read("a")).toMatchObject({ ok: false });
   });
 
   it("is not fooled by a machine that slept", async () => {
@@ -134,7 +134,7 @@ describe("createFreshReads", () => {
     await read("a");
     source.fails = true;
     setClock(60_001);
-    expect(await read("a")).toMatchObject({ told: false });
+    expect(await read("a")).toMatchObject({ ok: false });
   });
 
   it("holds a bounded number of keys, and loses the one that was asked for longest ago", async () => {

@@ -136,7 +136,7 @@ async function carryOut(steps: readonly Step[]): Promise<number> {
   return held;
 }
 
-/** Slack tells only while it answers. */
+/** Slack provides data only while it responds. */
 function note({ slack, now }: PeopleWorld, truth: Truth): void {
   for (const member of MEMBERS) {
     truth.note(member, !slack.down && (slack.accounts.get(member) ?? "member") === "member", now());

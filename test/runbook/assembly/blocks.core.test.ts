@@ -27,7 +27,7 @@ steps:
     ["product == 'a'", "tody > 'a'", "result.known", "own.yaml:7 expression-type"],
     ["product == 'a'", "today > 'a'", "result.knwn", "own.yaml:4 expression-type: when:"],
     ["age(today) < 5", "today > 'a'", "result.known", "own.yaml:3 block-condition"],
-  ])("has a mistake told once, at its line: %s, %s, %s", async (outer, inner, stop, finding) => {
+  ])("has a mistake reported once, at its line: %s, %s, %s", async (outer, inner, stop, finding) => {
     const text = `
 steps:
   - id: b

@@ -54,7 +54,7 @@ describe("an extension", () => {
     [adding("before-unseal", "{ point: more }"), ":4 misplaced-point"],
     [{ mine: "extends: sealed-node\nadd: {}" }, "call the file sealed-node.yaml"],
     [{ mine: "extends: mine\nadd: {}" }, 'cannot extend "mine"'],
-  ])("is told its mistake in its own file: %j", async (files, finding) => {
+  ])("has its mistake reported in its own file: %j", async (files, finding) => {
     expect(await findingsOf(files)).toEqual([expect.stringContaining(finding)]);
   });
 

@@ -207,10 +207,13 @@ describe("the catalog", () => {
     },
     { what: "YAML", text: "id: [", names: { id: "x", alerts: [] } },
     { what: "names", text: "id: 7\nalerts: {}", names: { id: "x", alerts: [] } },
-  ])("tells which runbook is broken, and the alerts that it would answer: wrong is $what", async ({ text, names }) => {
-    await put("x.yaml", text);
-    expect((await load()).broken).toMatchObject([{ ...names, file: join(directory, "x.yaml") }]);
-  });
+  ])(
+    "reports which runbook is broken, and the alerts that it would handle, when the mistake is $what",
+    async ({ text, names }) => {
+      await put("x.yaml", text);
+      expect((await load()).broken).toMatchObject([{ ...names, file: join(directory, "x.yaml") }]);
+    },
+  );
 
   describe("that is current", () => {
     let now: number;

@@ -40,7 +40,7 @@ describe("evaluate", () => {
     expect(evaluate(compile(text), values)).toEqual(gives);
   });
 
-  it("tells a step that was skipped from one that ran", () => {
+  it("distinguishes a step that was skipped from one that ran", () => {
     const ran = compile("has(steps.seal) && steps.seal.type == 'shamir'", "bool");
     expect(evaluateCondition(ran, values)).toBe(true);
     expect(evaluateCondition(ran, { ...values, steps: {} })).toBe(false);

@@ -12,7 +12,7 @@ function sourceOf(...steps: readonly Step[]): string {
   return runbookWith(steps.map((step) => `  - ${JSON.stringify(step)}`).join("\n"));
 }
 
-/** The step after the upgrade. It follows a step that tells the product. */
+/** The step after the upgrade. It follows a step that reports the product. */
 function upgraded(step: Step): Step {
   const { text } = upgradeRunbook("one.yaml", sourceOf(SITUATION, step));
   return (parse(text) as { steps: Step[] }).steps[1] ?? {};

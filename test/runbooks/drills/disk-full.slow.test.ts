@@ -71,7 +71,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "disk-full on a real cluster", (
     });
 
     describe("on the leader", () => {
-      it("with the disk of its audit logs full: it cannot tell, deleting an open log frees nothing, and the log is rescued", async () => {
+      it("with the disk of its audit logs full: it cannot report that, deleting an open log frees nothing, and the log is rescued", async () => {
         await using world = await startDrill({ product, nodes: 3, multiplier: 5 });
         const { cluster, directory } = world;
         const leader = await cluster.activeNode();

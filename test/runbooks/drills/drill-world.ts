@@ -13,7 +13,7 @@ import { call } from "../../cli/captured-io.ts";
 import { copyRunbooks } from "../../support/copy-runbooks.ts";
 import { openBaoForTest, type TestClusterOptions } from "../../support/openbao.ts";
 import { ACCESS, USERS } from "../../support/slack-people.ts";
-import { tellAlert, type Webhook } from "../../support/tell-alert.ts";
+import { sendAlert, type Webhook } from "../../support/send-alert.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
 
 /** What a drill is made of, besides the cluster. */
@@ -48,7 +48,7 @@ export type DrillWorld = AsyncDisposable & {
   readonly stopApp: () => Promise<() => Promise<void>>;
   /** Reads `/metrics`, as Prometheus does: sealwatch looks at the cluster, and remembers what it saw. */
   readonly scrape: () => Promise<string>;
-  /** Where Alertmanager tells its alerts. */
+  /** Where Alertmanager sends its alerts. */
   readonly webhook: Webhook;
   /** Calls the program in a terminal of its own, with the same configuration; gives what it printed. */
   readonly terminal: (...args: readonly string[]) => Promise<string>;
@@ -106,7 +106,7 @@ export async function startDrill(clusterOptions: TestClusterOptions, options: Dr
       terminal: async (...args) => (await call([...args, "--config", file], env)).out,
       secrets: () => [...Object.values(env), cluster.rootToken, ...cluster.unsealKeys],
       alert: async (status, labels) =>
-        await tellAlert(webhook, status, { vault_cluster: "prod", severity: "critical", ...labels }),
+        await sendAlert(webhook, status, { vault_cluster: "prod", severity: "critical", ...labels }),
       [Symbol.asyncDispose]: cleanup.run,
     };
   } catch (error) {

@@ -55,7 +55,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "exporter-token on a real cluste
   });
 
   describe("in other situations", () => {
-    it("tells a missing file, an expired token, a token without any right, an old policy and a sealed cluster apart", async () => {
+    it("distinguishes a missing file, an expired token, a token without any right, an old policy and a sealed cluster", async () => {
       await using drill = await startWithFile(product);
       const { world, file } = drill;
       const script = { ...FOR_METRICS, ...NEW_TOKEN, replace: drill.runsAll, rewrite: drill.runsAll };

@@ -17,7 +17,7 @@ describeOnBoth(["vault", "openbao"], "high-latency on a real cluster", (product)
     const carried = await carryOut(world, { command: "runbook high-latency prod" }, {});
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
-    // The drill has no backups, and that is told too.
+    // The drill has no backups, and that is reported too.
     expect(await saidBy(world, carried.ended)).toMatch(
       /Latency is normal now: requests average .*Also found: prod has no recent backup/su,
     );
@@ -31,7 +31,7 @@ describeOnBoth(["vault", "openbao"], "high-latency on a real cluster", (product)
     });
   });
 
-  it("with a slow network between the nodes: it is told apart from a slow disk, and followed until it is fast", async () => {
+  it("with a slow network between the nodes: it is distinguished from a slow disk, and watched until it is fast", async () => {
     await using world = await startDrill({ product, ...THREE, links: true });
     const { cluster } = world;
     const active = await cluster.activeNode();

@@ -58,13 +58,13 @@ describeOnBoth(["vault", "openbao", "openssl"], "no-leader on a real cluster who
     });
   });
 
-  it("with the data of two of three lost: the survivor goes on alone by peers.json as people are told, with its data, and others join anew", async () => {
+  it("with the data of two of three lost: the survivor goes on alone by peers.json as instructed, with its data, and others join anew", async () => {
     await using world = await startDrill({ product, nodes: 3 });
     const { cluster } = world;
     const survivor = await cluster.activeNode();
     await cluster.call(survivor, "POST", "sys/mounts/secret", { type: "kv" });
     await cluster.call(survivor, "POST", SECRET.path, SECRET.body);
-    // Without a leader HashiCorp's nodes do not tell raft's members.
+    // Without a leader HashiCorp's nodes do not report raft's members.
     await world.scrape();
     const lost = othersThan(cluster, survivor);
     for (const node of lost) {

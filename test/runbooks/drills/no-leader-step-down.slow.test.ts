@@ -18,7 +18,7 @@ describeOnBoth(
   (product) => {
     jest.setTimeout(300_000);
 
-    it("with the leader's own machine sick: it hands over through the gate, and that the old leader comes back after 10 s is told", async () => {
+    it("with the leader's own machine unhealthy: hands over through the gate, and reports that the old leader comes back after 10 s", async () => {
       await using world = await startDrill({ product, nodes: 3, links: true });
       const { cluster } = world;
       const sick = await cluster.activeNode();

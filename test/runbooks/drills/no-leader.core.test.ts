@@ -25,14 +25,14 @@ describeOnBoth(["vault", "openbao", "openssl"], "no-leader on a real cluster", (
 
     const { run } = carried.ended;
     expect(run).toMatchObject({ status: "finished", result: "resolved" });
-    const told = textOf(carried.ended, "numbers");
-    expect(told).toContain("- Clock: good");
-    if (product === "vault") expect(told).toContain("- Disk: unknown");
+    const numbersText = textOf(carried.ended, "numbers");
+    expect(numbersText).toContain("- Clock: good");
+    if (product === "vault") expect(numbersText).toContain("- Disk: unknown");
     const open = "- Network: open from sealwatch, unknown between the nodes.";
     // Without a leader, Vault names a cluster address only while a standby still believes in the lost one.
     const network = product === "vault" ? [open, "- Network: unknown"] : [open];
-    expect(network.filter((row) => told.includes(row))).toHaveLength(1);
-    expect(told).toContain("These nodes name another leader, or none:");
+    expect(network.filter((row) => numbersText.includes(row))).toHaveLength(1);
+    expect(numbersText).toContain("These nodes name another leader, or none:");
     expect(othersThan(cluster, await cluster.activeNode())).toHaveLength(2);
     expect((await readPeers(cluster)).filter(({ voter, healthy }) => voter && healthy)).toHaveLength(3);
     await endDrill(world, carried, {

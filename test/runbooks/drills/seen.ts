@@ -6,7 +6,7 @@ export function stepsOf({ run }: LoadedRun): Readonly<Record<string, string>> {
   return Object.fromEntries(run.steps.map(({ id, status }) => [id, status]));
 }
 
-/** Everything that a run told people, in one text: its notes, its steps and how it ended. */
+/** Everything that a run showed people, in one text: its notes, its steps and how it ended. */
 export function wordsOf({ run }: LoadedRun): string {
   const end = run.status === "finished" ? [run.text] : [];
   return [...run.notes.map(({ text }) => text), ...run.steps.map(({ text = "" }) => text), ...end].join("\n");
@@ -20,7 +20,7 @@ export async function standbysOf(cluster: OpenBaoCluster): Promise<readonly [Ope
   return [first, second];
 }
 
-/** The term of the key that encrypts storage; undefined if the node does not tell it. */
+/** The term of the key that encrypts storage; undefined if the node does not report it. */
 export async function termAt(cluster: OpenBaoCluster, node: OpenBaoNode): Promise<number | undefined> {
   const { body } = await cluster.call(node, "GET", "sys/key-status");
   return (body as { readonly data?: { readonly term: number } }).data?.term;

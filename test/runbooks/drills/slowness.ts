@@ -62,7 +62,7 @@ export async function leasesOf(cluster: OpenBaoCluster, node: OpenBaoNode): Prom
   return Number(/^vault_expire_num_leases (?<count>\S+)$/mu.exec(String(body))?.groups?.["count"] ?? 0);
 }
 
-/** Everything that the run told people, from what was stored of it. */
+/** Everything that the run showed people, from what was stored of it. */
 export async function saidBy({ app }: DrillWorld, { run }: LoadedRun): Promise<string> {
   const stored = await app.core.store.runs.read(run.id);
   return stored.flatMap(({ event }) => textsOf(event)).join("\n");

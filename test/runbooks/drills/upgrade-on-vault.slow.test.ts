@@ -55,7 +55,7 @@ describeWith(["vault", "vault-previous"], "upgrade on HashiCorp Vault", () => {
     });
   });
 
-  it("tells the way back when no new node can lead, and the recovery mode brings the data back", async () => {
+  it("shows the rollback when no new node can lead, and the recovery mode brings the data back", async () => {
     const binary = requireBinary("vault-previous");
     await using world = await startDrill(
       {

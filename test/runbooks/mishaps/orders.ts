@@ -1,6 +1,6 @@
 import type { ManualRemedy } from "../../../src/lib/manual-remedy.ts";
 
-/** What a command does, told from its text alone: as written in a runbook, or as shown to people. */
+/** What a command does, inferred from its text alone: as written in a runbook, or as shown to people. */
 const COMMANDS: readonly (readonly [ManualRemedy, RegExp])[] = [
   ["peers.json", /peers\.json/u],
   ["wipe", /delete pvc|\b(?:mv|rm)\b[^|;&"]*(?:RAFT_PATH|vault\.db|\/raft)/u],

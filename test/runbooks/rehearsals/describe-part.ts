@@ -60,7 +60,7 @@ export function describeRehearsals(
         if (oncePerStep) expect(tests[0]?.crashes).toBeGreaterThan(0);
         else if (crashEverywhere) expect(tests.filter(({ crashes }) => crashes === 0)).toEqual([]);
         if (id === SAMPLER) return;
-        // Every other call has a probe that can tell, so nothing is left to people, and no branch is left to chance.
+        // Every other call has a conclusive probe, so nothing is left to people, and no branch is left to chance.
         if (id !== HALF && id !== UNPROVABLE) expect(tests.filter(({ leftToPeople }) => leftToPeople > 0)).toEqual([]);
         // The branch "otherwise" counts only where the check was recorded as not green, so this holds that for every `expect`.
         expect(coverage.missed).toEqual([]);

@@ -35,7 +35,7 @@ const ONLY_OPENBAO = [
   "after an unfinished search",
   // It does not count its answers by status code.
   "an alert whose problem cannot be checked",
-  // Its standbys tell their own term.
+  // Its standbys report their own term.
   "the key is rotated, and OpenBao's standby",
   // Its nodes do not notice their removal.
   "nobody leads after the call",

@@ -3,11 +3,11 @@ import { bookOf, innerOf, known, playBook } from "./nested-specification.ts";
 import { actor, T0 } from "./run-specification.ts";
 
 const loop = (steps: readonly unknown[], list = '["a", "b"]') => ({ id: "rolling", forEach: list, as: "word", steps });
-const tell = { id: "tell", say: "${word} on ${inputs.node}" };
+const sayStep = { id: "tell", say: "${word} on ${inputs.node}" };
 
 describe("forEach", () => {
   it("carries out its steps once for every item, in order, and counts them", () => {
-    const play = playBook(bookOf([loop([tell]), { id: "bye", say: "${steps.rolling.count} words" }]));
+    const play = playBook(bookOf([loop([sayStep]), { id: "bye", say: "${steps.rolling.count} words" }]));
     expect(play.run()).toMatchObject({ status: "finished", result: "resolved" });
     expect(play.steps()).toEqual(["rolling done", "rolling[0].tell done", "rolling[1].tell done", "bye done"]);
     expect(play.run()).toMatchObject({
@@ -17,7 +17,7 @@ describe("forEach", () => {
   });
 
   it("is done at once for an empty list", () => {
-    const play = playBook(bookOf([loop([tell], '["a"].filter(w, w == "b")')]));
+    const play = playBook(bookOf([loop([sayStep], '["a"].filter(w, w == "b")')]));
     expect(play.steps()).toEqual(["rolling done"]);
     expect(play.run()).toMatchObject({ results: { rolling: { count: 0 } } });
   });
@@ -31,8 +31,8 @@ describe("forEach", () => {
         ]),
       ]),
     );
-    play.tell(known("rolling[0].look", true));
-    play.tell(known("rolling[1].look", false));
+    play.send(known("rolling[0].look", true));
+    play.send(known("rolling[1].look", false));
     expect(play.run()).toMatchObject({
       steps: [{}, {}, { text: "a: true" }, {}, { text: "b: false" }],
     });
@@ -41,17 +41,17 @@ describe("forEach", () => {
   it("goes on with the next step of the round when one may fail, and counts it", () => {
     const look = { id: "look", check: "test.peers", expect: "result.known", onFailure: "continue" };
     const play = playBook(bookOf([loop([look])]));
-    play.tell(known("rolling[0].look", false));
-    play.tell(known("rolling[1].look", true));
+    play.send(known("rolling[0].look", false));
+    play.send(known("rolling[1].look", true));
     expect(play.run()).toMatchObject({ results: { rolling: { count: 2, done: 1, failed: 1 } } });
   });
 
   it("stands at the step of the round that needs people, and a retry begins that step again", () => {
     const play = playBook(bookOf([loop([{ id: "look", check: "test.peers", expect: "result.known" }])]));
-    play.tell(known("rolling[0].look", false));
+    play.send(known("rolling[0].look", false));
     expect(play.open().phase).toMatchObject({ name: "stuck", step: "rolling[0].look" });
-    play.tell({ type: "retry", at: T0 + 2, step: "rolling[0].look", by: actor("bob") });
-    play.tell(known("rolling[0].look", true));
+    play.send({ type: "retry", at: T0 + 2, step: "rolling[0].look", by: actor("bob") });
+    play.send(known("rolling[0].look", true));
     expect(play.open().phase).toMatchObject({ name: "checking", step: "rolling[1].look" });
   });
 
@@ -109,7 +109,7 @@ describe("include", () => {
 
   it("carries out another runbook's steps with its own inputs, its cluster being the run's", () => {
     const play = playBook(bookOf([include, after]), { inner });
-    play.tell(known("part.look", true));
+    play.send(known("part.look", true));
     expect(play.run()).toMatchObject({ status: "finished", result: "resolved" });
     expect(play.steps()).toEqual(["part done", "part.look done", "part.tell done", "after done"]);
     const said = play.events().flatMap((event) => (event.type === "StepSucceeded" ? [event.text] : []));
@@ -119,7 +119,7 @@ describe("include", () => {
 
   it("ends by itself when the included runbook says that there is nothing to do, and the run goes on", () => {
     const play = playBook(bookOf([include, after]), { inner });
-    play.tell(known("part.look", false));
+    play.send(known("part.look", false));
     expect(play.run()).toMatchObject({ status: "finished", result: "resolved" });
     expect(play.steps()).toEqual(["part done", "part.look unexpected", "part.tell skipped", "after done"]);
     expect(play.events().some((event) => event.type === "StepSucceeded" && event.text === "it was resolved")).toBe(
@@ -132,7 +132,7 @@ describe("include", () => {
       { id: "look", check: "test.peers", expect: "result.known", otherwise: { finish: "stopped", say: "hands off" } },
     ]);
     const play = playBook(bookOf([include, after]), { inner: stopping });
-    play.tell(known("part.look", false));
+    play.send(known("part.look", false));
     expect(play.run()).toMatchObject({ status: "finished", result: "stopped", text: "hands off" });
   });
 
@@ -165,13 +165,13 @@ describe("ask", () => {
   it("waits for a human, and later steps read the answer", () => {
     const play = playBook(bookOf([ask, { id: "bye", say: "${string(steps.count.answer + 1)}" }]));
     expect(play.open().phase).toMatchObject({ name: "asking", text: "How many on vault-2?" });
-    play.tell({ type: "answer", at: T0 + 1, step: "count", by: actor("bob", "responder"), value: "4" });
+    play.send({ type: "answer", at: T0 + 1, step: "count", by: actor("bob", "responder"), value: "4" });
     expect(play.run()).toMatchObject({ steps: [{ by: { id: "bob" }, text: "bob answered: 4" }, { text: "5" }] });
   });
 
   it("takes no answer that does not fit, and says why", () => {
     const play = playBook(bookOf([ask]));
-    expect(() => play.tell({ type: "answer", at: T0 + 1, step: "count", by: actor("bob"), value: "9" })).toThrow(
+    expect(() => play.send({ type: "answer", at: T0 + 1, step: "count", by: actor("bob"), value: "9" })).toThrow(
       /^\[answer\] ./u,
     );
     expect(play.open().phase.name).toBe("asking");
@@ -180,7 +180,7 @@ describe("ask", () => {
   it("takes no answer from someone who may only look, nor for another step", () => {
     const play = playBook(bookOf([ask]));
     const answer = { type: "answer", at: T0 + 1, step: "count", value: "2" } as const;
-    expect(() => play.tell({ ...answer, by: actor("dave", "viewer") })).toThrow("[role]");
-    expect(() => play.tell({ ...answer, step: "other", by: actor("bob") })).toThrow("[not-now]");
+    expect(() => play.send({ ...answer, by: actor("dave", "viewer") })).toThrow("[role]");
+    expect(() => play.send({ ...answer, step: "other", by: actor("bob") })).toThrow("[not-now]");
   });
 });

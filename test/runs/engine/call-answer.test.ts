@@ -97,7 +97,7 @@ describe("a call without a proof", () => {
 });
 
 describe("a call with a proof", () => {
-  it("tells its answer and then the proof", () => {
+  it("shows its response and then the proof", () => {
     const { run } = play([...toAttempted, answer(), probe("done")]);
     expect(callStep(run as OpenRun)?.text).toBe("ended with code 0; proof: it is gone");
   });

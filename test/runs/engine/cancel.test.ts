@@ -129,9 +129,9 @@ describe("the steps of onCancel", () => {
 
   it("look at what is left and tell it, and nothing else is done", () => {
     const run = playBook(bookOf([toWork, { id: "bye", say: "Bye." }], onCancel));
-    expect(run.tell(abort())).toEqual(["CancelBegun", "StepStarted", "CheckRequested"]);
+    expect(run.send(abort())).toEqual(["CancelBegun", "StepStarted", "CheckRequested"]);
     expect(effects(run.open()).map(({ type }) => type)).toEqual(["read"]);
-    run.tell(known("$cancel.left", true, T0 + 30_001));
+    run.send(known("$cancel.left", true, T0 + 30_001));
     expect(run.run()).toMatchObject({ status: "finished", result: "aborted", text: "Aborted by bob: stop." });
     expect(run.steps()).toEqual(["work skipped", "bye pending", "$cancel.left done", "$cancel.undo done"]);
     expect(run.run()).toMatchObject({
@@ -141,9 +141,9 @@ describe("the steps of onCancel", () => {
 
   it("that fail hold nobody up", () => {
     const run = playBook(bookOf([toWork], onCancel));
-    run.tell(abort());
+    run.send(abort());
     const failure = { reason: "timeout" as const, message: "it hangs", retryable: true };
-    run.tell({ type: "record-check", at: T0 + 30_001, step: "$cancel.left", outcome: { ok: false, failure } });
+    run.send({ type: "record-check", at: T0 + 30_001, step: "$cancel.left", outcome: { ok: false, failure } });
     expect(run.run()).toMatchObject({ status: "finished", result: "aborted" });
     expect(run.steps()).toEqual(["work skipped", "$cancel.left failed", "$cancel.undo done"]);
   });
@@ -155,13 +155,13 @@ describe("the steps of onCancel", () => {
       ok: true as const,
       value: { clusterId: "c", preconditions: [], explain: { call: "c", cost: "c", proof: "p" } },
     };
-    run.tell({ type: "record-lock", at: T0, step: "remove", outcome: { ok: true, value: { runId: "R1", since: T0 } } });
-    run.tell({ type: "record-preconditions", at: T0, step: "remove", holder: "h", outcome: reading });
+    run.send({ type: "record-lock", at: T0, step: "remove", outcome: { ok: true, value: { runId: "R1", since: T0 } } });
+    run.send({ type: "record-preconditions", at: T0, step: "remove", holder: "h", outcome: reading });
     for (const name of ["bob", "carol"])
-      run.tell({ type: "approve", at: T0 + 1, gateId: "remove.1", by: actor(name), phrase: "prod" });
-    run.tell({ type: "record-preconditions", at: T0 + 2, step: "remove", holder: "host:1:a", outcome: reading });
-    run.tell(abort(T0 + 3));
-    run.tell({
+      run.send({ type: "approve", at: T0 + 1, gateId: "remove.1", by: actor(name), phrase: "prod" });
+    run.send({ type: "record-preconditions", at: T0 + 2, step: "remove", holder: "host:1:a", outcome: reading });
+    run.send(abort(T0 + 3));
+    run.send({
       type: "record-performed",
       at: T0 + 4,
       attempt: "R1/remove/1",
@@ -169,8 +169,8 @@ describe("the steps of onCancel", () => {
       credential: "The token was revoked.",
       outcome: { ok: true, value: {} },
     });
-    expect(run.tell(probe("done", T0 + 5))).toEqual(["StepSucceeded", "StepStarted", "CheckRequested"]);
-    run.tell(known("$cancel.left", false, T0 + 6));
+    expect(run.send(probe("done", T0 + 5))).toEqual(["StepSucceeded", "StepStarted", "CheckRequested"]);
+    run.send(known("$cancel.left", false, T0 + 6));
     expect(run.run()).toMatchObject({
       status: "finished",
       result: "aborted",

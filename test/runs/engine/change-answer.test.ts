@@ -15,7 +15,7 @@ const answer = (value: string, step = "way") => ({ type: "answer", step, value, 
 
 function answered(value: string): Play {
   const play = playBook(bookOf([ASK, LOOP, BACK]));
-  play.tell(answer(value));
+  play.send(answer(value));
   return play;
 }
 
@@ -27,8 +27,8 @@ describe("a changed answer", () => {
   ])("from %s to %s leads where the second would have, in a new message", (first, second) => {
     const play = answered(first);
     const oldKey = draw(play.events()).messages.at(-1)?.key;
-    play.tell(change);
-    play.tell(answer(second));
+    play.send(change);
+    play.send(answer(second));
     const state = (each: Play) => [each.steps(), each.open().results, each.open().blocks, each.open().phase];
     expect(state(play)).toEqual(state(answered(second)));
     expect(draw(play.events()).messages.at(-1)?.key).not.toBe(oldKey);
@@ -41,21 +41,21 @@ describe("a changed answer", () => {
     ]);
     const play = playBook(outer, { inner: innerOf([ASK]) });
     const before = play.steps();
-    play.tell(answer("no", "in.way"));
-    play.tell({ ...change, step: "in.way" });
+    play.send(answer("no", "in.way"));
+    play.send({ ...change, step: "in.way" });
     expect([play.steps(), play.open().results]).toEqual([before, {}]);
   });
 
   it.each(["confirm-manual", "skip"] as const)("is refused after %s", (type) => {
     const play = answered("no");
-    play.tell({ type, step: "each[0].wipe", reason: "half done", ...alice });
-    expect(() => play.tell(change)).toThrow("[not-now]");
+    play.send({ type, step: "each[0].wipe", reason: "half done", ...alice });
+    expect(() => play.send(change)).toThrow("[not-now]");
   });
 
   it("is refused once a task has failed, also after its retry", () => {
     const watch = { check: "test.peers", until: "result.known" };
     const play = playBook(bookOf([ASK, { id: "wipe", manual: "Wipe.", watch }]));
-    play.tell(answer("no"));
+    play.send(answer("no"));
     const failure = { reason: "timeout", retryable: true, message: "half done" } as const;
     const stuck = { ...play.open(), phase: { name: "stuck", step: "wipe", failure } } as const;
     const retried = { ...play.open(), steps: play.open().steps.map((step) => ({ ...step, attempts: 2 })) };
@@ -67,14 +67,14 @@ describe("a changed answer", () => {
   });
 
   it("is refused to a viewer", () => {
-    expect(() => answered("no").tell({ ...change, by: actor("dave", "viewer") })).toThrow("responder");
+    expect(() => answered("no").send({ ...change, by: actor("dave", "viewer") })).toThrow("responder");
   });
 
   function atGate(approvers: readonly string[]): Play {
     const play = playBook(bookOf([ASK, { id: "act", do: "test.remove-peer" }], { lock: "none" }));
-    play.tell(answer("no"));
+    play.send(answer("no"));
     const value = { clusterId: "c", preconditions: [], explain: gate().plan.explain };
-    play.tell({
+    play.send({
       type: "record-preconditions",
       step: "act",
       at: T0 + 5,
@@ -82,15 +82,15 @@ describe("a changed answer", () => {
       outcome: { ok: true, value },
     });
     for (const name of approvers)
-      play.tell({ type: "approve", gateId: "act.1", phrase: "prod", at: T0 + 5, by: actor(name, "approver") });
+      play.send({ type: "approve", gateId: "act.1", phrase: "prod", at: T0 + 5, by: actor(name, "approver") });
     return play;
   }
 
   it("voids an open gate, and is refused once that is passed", () => {
     const play = atGate(["bob"]);
-    play.tell(change);
+    play.send(change);
     expect(play.open()).toMatchObject({ phase: { name: "asking" }, gates: [{ outcome: "voided" }] });
-    expect(() => atGate(["bob", "carol"]).tell(change)).toThrow("[not-now]");
+    expect(() => atGate(["bob", "carol"]).send(change)).toThrow("[not-now]");
   });
 });
 

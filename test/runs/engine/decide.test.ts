@@ -299,7 +299,7 @@ describe("an attempt", () => {
     expect(effects(run)).toMatchObject([{ type: "preconditions" }]);
   });
 
-  it("is unknown when nobody can tell, and people decide", () => {
+  it("is unknown when the outcome cannot be determined, and people decide", () => {
     const unknown: RunCommand[] = [...toAttempted, noAnswer, probe("unknown", T0 + 7 + 10_000)];
     expect((play(unknown).run as OpenRun).phase.name).toBe("unknown");
     given(...unknown)

@@ -21,14 +21,14 @@ describe("a dry run", () => {
   it("reads what a real run reads, and takes no lock", () => {
     const play = dry({ id: "look", check: "test.peers" }, REMOVE);
     expect(play.open().phase.name).toBe("checking");
-    play.tell(known("look", true));
+    play.send(known("look", true));
     expect(play.open().phase.name).toBe("planning");
     expect(effects(play.open()).map(({ type }) => type)).toEqual(["preconditions"]);
   });
 
   it("says what would be called, what it would take, and whether it could be done now", () => {
     const play = dry(REMOVE);
-    play.tell({ type: "record-preconditions", at: T0, step: "remove", holder: "h", outcome: reading() });
+    play.send({ type: "record-preconditions", at: T0, step: "remove", holder: "h", outcome: reading() });
     expect(play.run()).toMatchObject({
       status: "finished",
       result: "planned",
@@ -44,7 +44,7 @@ describe("a dry run", () => {
 
   it("would stop at a call whose preconditions do not hold, and goes on to show the rest", () => {
     const play = dry(REMOVE, BYE);
-    play.tell(facts(reading(1, false)));
+    play.send(facts(reading(1, false)));
     expect(play.run()).toMatchObject({
       result: "failed",
       text: 'Dry run: it would stop at "remove": cannot test.remove-peer on prod: 1 voters, 2 needed',
@@ -54,7 +54,7 @@ describe("a dry run", () => {
 
   it("only says what forbids a call now when a human's work before it may mend that", () => {
     const play = dry(WORK, REMOVE);
-    play.tell(facts(reading(1, false)));
+    play.send(facts(reading(1, false)));
     expect(play.run()).toMatchObject({
       result: "planned",
       steps: [{}, { text: expect.stringContaining("Now it would be refused: 1 voters, 2 needed.") }],
@@ -63,14 +63,14 @@ describe("a dry run", () => {
 
   it.each([[[]], [[WORK]]])("would stop at a call that cannot be planned, behind %j", (before) => {
     const play = dry(...before, REMOVE, BYE);
-    play.tell(facts(BROKEN));
+    play.send(facts(BROKEN));
     expect(play.run()).toMatchObject({ result: "failed", text: 'Dry run: it would stop at "remove": no such program' });
   });
 
   it("would stop at a check that cannot be read, unless the runbook goes on without it", () => {
     const results = ["ask", "stop", "continue"].map((onFailure) => {
       const play = dry({ id: "look", check: "test.peers", onFailure });
-      play.tell({ type: "record-check", at: T0, step: "look", outcome: BROKEN });
+      play.send({ type: "record-check", at: T0, step: "look", outcome: BROKEN });
       return play.run();
     });
     expect(results).toMatchObject([{ result: "failed" }, { result: "failed" }, { result: "planned" }]);
@@ -79,8 +79,8 @@ describe("a dry run", () => {
   it("does not take the effect of a call that it left out for missing", () => {
     const otherwise = { finish: "stopped", say: "It is still there." };
     const play = dry(REMOVE, { id: "gone", check: "test.peers", expect: "!result.known", otherwise }, BYE);
-    play.tell(facts(reading()));
-    play.tell(known("gone", true));
+    play.send(facts(reading()));
+    play.send(known("gone", true));
     expect(play.run()).toMatchObject({
       result: "planned",
       steps: [
@@ -93,7 +93,7 @@ describe("a dry run", () => {
 
   it("says of a reading behind work that it left out that it is of now", () => {
     const play = dry(WORK, { id: "look", check: "test.peers", expect: "result.known" });
-    play.tell(known("look", true));
+    play.send(known("look", true));
     expect(play.run()).toMatchObject({ steps: [{}, { status: "done", text: "As things are now: known: true" }] });
   });
 
@@ -104,7 +104,7 @@ describe("a dry run", () => {
 
   it("reads once where a real run waits", () => {
     const play = dry({ id: "gone", wait: "test.peers", until: "!result.known" });
-    play.tell(known("gone", true));
+    play.send(known("gone", true));
     expect(play.run()).toMatchObject({
       steps: [{ status: "planned", text: "Would wait until !result.known holds; now: known: true" }],
     });
@@ -162,7 +162,7 @@ describe("a dry run", () => {
   it("says where a real run would end", () => {
     const otherwise = { finish: "resolved", say: "all is well" };
     const play = dry({ id: "look", check: "test.peers", expect: "result.known", otherwise }, REMOVE);
-    play.tell(known("look", false));
+    play.send(known("look", false));
     expect(play.run()).toMatchObject({ result: "planned", text: "Dry run: it would end here (resolved). all is well" });
   });
 });
@@ -178,7 +178,7 @@ describe("a step that asks whether a failed check has a result", () => {
       { ...BYE, when: "has(steps.look)" },
     ];
     const play = playBook(bookOf(steps), {}, { dryRun });
-    play.tell({ type: "record-check", at: T0, step: "look", outcome: BROKEN });
+    play.send({ type: "record-check", at: T0, step: "look", outcome: BROKEN });
     expect(play.run()).toMatchObject({
       steps: [{ status: "failed" }, { status, text: expect.not.stringContaining("real run") }],
     });

@@ -18,7 +18,7 @@ const look = {
 
 function listedAfter(isKnown: boolean | undefined): readonly string[] {
   const play = playBook(book);
-  if (isKnown !== undefined) play.tell(known("peers", isKnown));
+  if (isKnown !== undefined) play.send(known("peers", isKnown));
   const run = play.run();
   return run.status === "none" ? [] : listedSteps(run).map(({ id }) => id);
 }
@@ -53,8 +53,8 @@ describe("an included runbook that may end early, inside a loop", () => {
     },
   ])("gives its values and leaves no step open when it is $result", ({ isKnown, result, rest }) => {
     const play = playBook(bookOf([{ id: "part", include: "inner", with: { word: "w" } }]), { inner });
-    play.tell(known("part.first", true));
-    play.tell(known("part.each[0].look", isKnown));
+    play.send(known("part.first", true));
+    play.send(known("part.each[0].look", isKnown));
 
     expect(play.run()).toMatchObject({ results: { part: { first: true, result } } });
     expect(play.steps()).toEqual(["part done", "part.first done", ...rest]);
@@ -65,7 +65,7 @@ describe("an included runbook that ends at a check", () => {
   it("can give what that check read", () => {
     const inner = { ...innerOf([look]), gives: { known: "steps.look.known" } };
     const play = playBook(bookOf([{ id: "part", include: "inner", with: { word: "w" } }]), { inner });
-    play.tell(known("part.look", false));
+    play.send(known("part.look", false));
 
     expect(play.run()).toMatchObject({ results: { part: { known: false } } });
   });

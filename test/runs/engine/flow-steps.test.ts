@@ -3,7 +3,7 @@ import { checks } from "../../../src/actions/registry.ts";
 import { isFolded, type FlowStep } from "../../../src/runs/engine/flow.ts";
 import { flow } from "./flow-specification.ts";
 
-const told = (step: string) => flow(`steps: [{ id: it, ${step} }]`).steps[0] as FlowStep;
+const describeStep = (step: string) => flow(`steps: [{ id: it, ${step} }]`).steps[0] as FlowStep;
 const LEADER = "Ask every node for the leader.";
 
 describe("a step of a flow", () => {
@@ -48,21 +48,21 @@ describe("a step of a flow", () => {
       does: ["Follows the runbook `inner` with a: 1, b: two."],
       labels: [],
     },
-  ])("tells what it does, and ends nothing: $step", ({ step, does, labels }) => {
-    const { texts, end, ...rest } = told(step);
+  ])("describes what it does, and ends nothing: $step", ({ step, does, labels }) => {
+    const { texts, end, ...rest } = describeStep(step);
     expect({ does: rest.does, labels: texts.map(({ label }) => label), end }).toEqual({ does, labels, end: undefined });
   });
 
-  it("tells an action by its summary, and its call with the inputs", () => {
-    expect(told('do: vault.step-down, with: { node: "${inputs.node}" }')).toMatchObject({
+  it("describes an action by its summary, and its call with the inputs", () => {
+    expect(describeStep('do: vault.step-down, with: { node: "${inputs.node}" }')).toMatchObject({
       does: ["Action: Make the active node step down."],
       call: "`vault.step-down` with node: <node>",
     });
-    expect(told("check: vault.leader").call).toBe("`vault.leader`");
+    expect(describeStep("check: vault.leader").call).toBe("`vault.leader`");
   });
 
   it("marks commands, and nothing else, as commands", () => {
-    expect(told("manual: Work., commands: [ls]").texts).toMatchObject([
+    expect(describeStep("manual: Work., commands: [ls]").texts).toMatchObject([
       { label: "The work", isCommand: false },
       { label: "Commands", isCommand: true },
     ]);
@@ -79,12 +79,12 @@ describe("a step of a flow", () => {
     "manual: Work., watch: { check: vault.leader, until: result.known }",
   ])("explains the output that it judges by: %s", (step) => {
     const sentence = checks.get("vault.leader")?.output.shape["known"]?.description as string;
-    expect(told(step).meanings).toEqual([`- \`known\` means: ${sentence}`]);
+    expect(describeStep(step).meanings).toEqual([`- \`known\` means: ${sentence}`]);
   });
 
   it("explains no input, and lends no output's sentence to a field inside it", () => {
     expect(
-      told(`check: cluster.problems, when: inputs.known, expect: 'result.is.sealed_node == "there"'`),
+      describeStep(`check: cluster.problems, when: inputs.known, expect: 'result.is.sealed_node == "there"'`),
     ).toMatchObject({
       meanings: [],
       does: [expect.anything(), "If the problem `sealed-node` was not found, the step fails."],
@@ -92,18 +92,18 @@ describe("a step of a flow", () => {
   });
 
   it("is folded away only if it includes more than five steps", () => {
-    const one = told("say: Hi.");
+    const one = describeStep("say: Hi.");
     const around = (step: FlowStep, length: number) => isFolded({ ...step, steps: Array.from({ length }, () => one) });
-    expect([around(told("include: inner"), 5), around(told("include: inner"), 6), around(one, 6)]).toEqual([
-      false,
-      true,
-      false,
-    ]);
+    expect([
+      around(describeStep("include: inner"), 5),
+      around(describeStep("include: inner"), 6),
+      around(one, 6),
+    ]).toEqual([false, true, false]);
   });
 });
 
 describe("the names of a flow", () => {
-  it("are those that stand for more than one value, told as a condition or as a value", () => {
+  it("are those that stand for more than one value, described as a condition or as a value", () => {
     const { names } = flow(`
 names:
   leader: steps.leader

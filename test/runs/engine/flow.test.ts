@@ -60,7 +60,7 @@ steps:
     ['seal.type.contains("`")', '`seal.type.contains("\'")` is true'],
     ['!seal.type.startsWith("aws")', '`seal.type.startsWith("aws")` is false'],
     ["(seal.progress + 1) * 2 > 3", "`(seal.progress + 1) * 2` is more than 3"],
-  ])("%s is told as: %s", (when, words) => {
+  ])("%s is described as: %s", (when, words) => {
     expect(after(when).steps.at(-1)?.onlyIf).toBe(words);
   });
 
@@ -95,7 +95,7 @@ describe("a gate", () => {
       "{ approvals: 1, expires: 1h }",
       "2 different approvers must approve within 15m. The person who started the run or is in charge of it may not, unless `access.starterMayApprove` is set. Each types the cluster's name. An approval lasts 10m.",
     ],
-  ])("of %s with %s is told as the engine will ask", (action, gate, says) => {
+  ])("of %s with %s is described as the engine will enforce it", (action, gate, says) => {
     expect(flow(`steps: [{ id: it, do: ${action}, gate: ${gate} }]`).steps[0]?.gate?.says).toBe(says);
   });
 });
@@ -144,7 +144,7 @@ onCancel:
     ]);
   });
 
-  it("tells what a wait reads, until when, and what its failure does", () => {
+  it("describes what a wait reads, until when, and what its failure does", () => {
     expect(whole().steps[1]?.steps[0]?.does).toEqual([
       "Check every 5s: Ask every node for the leader.",
       "Waits until `known` is true. Fails after 1m.",
@@ -164,7 +164,7 @@ onCancel:
     expect(whole().steps[2]?.end?.says).toBe("If `known` is true, the run ends here as resolved.");
   });
 
-  it("tells what still runs after an abort", () => {
+  it("describes what still runs after an abort", () => {
     expect(whole().onAbort).toMatchObject({
       says: "Nothing is undone. These steps still run, for 30s at most; then the run ends as aborted.",
       steps: [{ number: "A1", path: "$cancel.undo", onlyIf: "step 4 ran" }],

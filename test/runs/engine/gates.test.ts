@@ -85,27 +85,27 @@ describe("a gate", () => {
       const started = playBook(
         bookOf([{ id: "remove", do: "test.remove-peer", gate: { groups: ["platform", "owners"] } }]),
       );
-      started.tell({
+      started.send({
         type: "record-lock",
         at: T0,
         step: "remove",
         outcome: { ok: true, value: { runId: "R1", since: T0 } },
       });
-      started.tell({ type: "record-preconditions", at: T0, step: "remove", holder: "h", outcome: reading() });
+      started.send({ type: "record-preconditions", at: T0, step: "remove", holder: "h", outcome: reading() });
       return started;
     };
 
     it("takes a yes from someone in one of them, and from nobody else, whatever their role", () => {
       const stranger = { ...actor("bob", "admin"), groups: ["night"] };
-      expect(() => run().tell(approve({ by: stranger }))).toThrow(
+      expect(() => run().send(approve({ by: stranger }))).toThrow(
         "bob may not approve; someone in platform or owners is needed",
       );
-      expect(run().tell(approve({ by: { ...actor("bob"), groups: ["owners"] } }))).toEqual(["GateVoted"]);
+      expect(run().send(approve({ by: { ...actor("bob"), groups: ["owners"] } }))).toEqual(["GateVoted"]);
     });
 
     it("takes no yes from a member without the role", () => {
       const member = { ...actor("bob", "responder"), groups: ["platform"] };
-      expect(() => run().tell(approve({ by: member }))).toThrow("the role approver is needed");
+      expect(() => run().send(approve({ by: member }))).toThrow("the role approver is needed");
     });
   });
 });

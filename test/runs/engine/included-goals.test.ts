@@ -18,7 +18,7 @@ function readAll(play: Play, failing?: string): readonly string[] {
   const read: string[] = [];
   for (let run = play.run(); run.status === "open" && run.phase.name === "checking"; run = play.run()) {
     if (run.phase.goal !== undefined) read.push(run.phase.step);
-    play.tell(known(run.phase.step, run.phase.step !== failing));
+    play.send(known(run.phase.step, run.phase.step !== failing));
   }
   return read;
 }
@@ -71,7 +71,7 @@ describe("the goal of an included runbook", () => {
 
   it("is not verified if a person skips the include", () => {
     const play = playBook(bookOf([{ ...FIX, with: {} }, AFTER]), included([LOOK]));
-    play.tell({ type: "skip", step: "fix", reason: "later", by: actor("alice"), at: T0 });
+    play.send({ type: "skip", step: "fix", reason: "later", by: actor("alice"), at: T0 });
 
     expect(play.run()).toMatchObject({ result: "stopped", text: expect.stringMatching(/^Not verified/u) });
   });
@@ -86,10 +86,10 @@ describe("the goal of an included runbook", () => {
       included([{ id: "way", ask: "?", answer: { type: "bool" } }]),
     );
     const request = { step: "fix.way", by: actor("alice"), at: T0 };
-    play.tell({ ...request, type: "answer", value: "yes" });
+    play.send({ ...request, type: "answer", value: "yes" });
     readAll(play);
-    play.tell({ ...request, type: "change-answer" });
-    play.tell({ ...request, type: "answer", value: "no" });
+    play.send({ ...request, type: "change-answer" });
+    play.send({ ...request, type: "answer", value: "no" });
 
     expect(readAll(play)).toEqual(["fix.$goal1", "fix.$goal2"]);
   });

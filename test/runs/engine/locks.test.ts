@@ -50,7 +50,7 @@ describe("the cluster's lock", () => {
     expect(run.locked).toBe(true);
   });
 
-  it("is not taken for granted when the store cannot tell", () => {
+  it("is not assumed to be held when the store fails", () => {
     const failure = { reason: "unreachable" as const, message: "no database", retryable: true };
     given(...toLocking)
       .when({ type: "record-lock", at: T0 + 3, step: "remove", outcome: { ok: false, failure } })

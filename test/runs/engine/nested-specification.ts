@@ -36,7 +36,7 @@ export function innerOf(steps: readonly unknown[]): Runbook {
 
 /** Everything that a run needs to be played by hand, with the real expression language. */
 export type Play = {
-  readonly tell: (command: RunCommand) => readonly RunEvent["type"][];
+  readonly send: (command: RunCommand) => readonly RunEvent["type"][];
   readonly run: () => Run;
   readonly open: () => OpenRun;
   readonly steps: () => readonly string[];
@@ -56,13 +56,13 @@ export function playBook(
   const steps = [...compiled.steps].map(([path, step]) => [path, { ...step, ...instead[path] }] as const);
   const program: Program = { ...compiled, steps: new Map(steps) };
   const events: RunEvent[] = [];
-  const tell = (command: RunCommand): readonly RunEvent["type"][] => {
+  const send = (command: RunCommand): readonly RunEvent["type"][] => {
     const decision = decide(command, replay(events), program);
     if ("refused" in decision) throw new Error(`[${decision.code}] ${decision.refused}`);
     events.push(...decision.events);
     return decision.events.map(({ type }) => type);
   };
-  tell({
+  send({
     type: "start",
     at: T0,
     runId: "R1",
@@ -81,7 +81,7 @@ export function playBook(
   });
   const run = (): Run => replay(events);
   return {
-    tell,
+    send,
     run,
     events: () => events,
     open: () => {

@@ -46,7 +46,7 @@ describe("the title of a step that has not begun", () => {
     );
     const titles = (): readonly string[] => play.open().steps.map(({ title }) => title);
     expect(titles()).toEqual(["gone", "each", "Leave prod"]);
-    play.tell({ type: "confirm-manual", at: T0 + 1, step: "gone", by: actor("alice", "responder") });
+    play.send({ type: "confirm-manual", at: T0 + 1, step: "gone", by: actor("alice", "responder") });
     expect(titles()).toEqual(["gone", "each", "wait", "Look at vault-0", "wait", "Look at vault-1", "Leave prod"]);
   });
 });

@@ -159,8 +159,8 @@ describe("what is due", () => {
       ]),
     );
     const first = effects(run.open())[0]?.key;
-    run.tell({ type: "record-check", at: T0 + 1, step: "look", outcome: TIMED_OUT });
-    run.tell({ type: "retry", at: T0 + 2, step: "look", by: actor("bob") });
+    run.send({ type: "record-check", at: T0 + 1, step: "look", outcome: TIMED_OUT });
+    run.send({ type: "retry", at: T0 + 2, step: "look", by: actor("bob") });
 
     expect(effects(run.open())[0]?.key).not.toBe(first);
   });
@@ -169,7 +169,7 @@ describe("what is due", () => {
     expect(effects(playBook(bookOf([{ id: "sure", ask: "Sure?", answer: { type: "bool" } }])).open())).toEqual([]);
   });
 
-  it("does not tell a probe that a call was answered when it was not", () => {
+  it("does not report a response to a probe when the call had none", () => {
     const run = given(...TO.attempted)
       .when(performed({ outcome: TIMED_OUT }))
       .thenEvents("ProbeBegun");

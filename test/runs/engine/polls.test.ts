@@ -18,10 +18,10 @@ describe("a manual step that watches for its effect", () => {
     playBook(bookOf([{ id: "absent", manual: "Remove it.", watch: { check: "test.peers", until: "!result.known" } }]));
 
   it("polls, and does not end on a person's word", () => {
-    const { tell, open } = watching();
+    const { send, open } = watching();
 
     expect(effects(open())).toMatchObject([{ type: "poll", call: { name: "test.peers" } }]);
-    expect(() => tell({ type: "confirm-manual", at: T0, step: "absent", by: actor("bob") })).toThrow(
+    expect(() => send({ type: "confirm-manual", at: T0, step: "absent", by: actor("bob") })).toThrow(
       "this step ends by itself when the effect is seen (nothing seen yet)",
     );
   });
@@ -31,13 +31,13 @@ describe("a manual step that watches for its effect", () => {
     ["gets no answer", TIMED_OUT],
     ["gets an answer that lacks the value", { ok: true, value: {} }],
   ])("goes on when a poll %s", (_name, outcome) => {
-    expect(watching().tell(poll(outcome))).toEqual(["Polled"]);
+    expect(watching().send(poll(outcome))).toEqual(["Polled"]);
   });
 
   it("ends when a poll sees the effect", () => {
-    const { tell, events } = watching();
+    const { send, events } = watching();
 
-    tell(poll({ ok: true, value: { known: false } }));
+    send(poll({ ok: true, value: { known: false } }));
 
     expect(events()).toContainEqual(expect.objectContaining({ type: "StepSucceeded", text: "seen by test.peers" }));
   });
@@ -58,22 +58,22 @@ describe("a wait", () => {
 
 describe("a check", () => {
   it("ends the run as failed if it gets no answer, with onFailure: stop", () => {
-    const { tell, run } = playBook(
+    const { send, run } = playBook(
       bookOf([
         { id: "peers", check: "test.peers", onFailure: "stop" },
         { id: "bye", say: "Bye." },
       ]),
     );
 
-    tell({ type: "record-check", at: T0, step: "peers", outcome: TIMED_OUT });
+    send({ type: "record-check", at: T0, step: "peers", outcome: TIMED_OUT });
 
     expect(run()).toMatchObject({ status: "finished", result: "failed", text: "no answer" });
   });
 
   it("fails if the answer lacks the value that it expects", () => {
-    const { tell } = playBook(bookOf([{ id: "peers", check: "test.peers", expect: "result.known" }]));
+    const { send } = playBook(bookOf([{ id: "peers", check: "test.peers", expect: "result.known" }]));
 
-    expect(tell({ type: "record-check", at: T0, step: "peers", outcome: { ok: true, value: {} } })).toEqual([
+    expect(send({ type: "record-check", at: T0, step: "peers", outcome: { ok: true, value: {} } })).toEqual([
       "StepStuck",
     ]);
   });

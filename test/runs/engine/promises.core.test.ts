@@ -15,7 +15,7 @@ const LIVES = FULL_RUN ? 10_000 : 2000;
 /** The rarest fault needs some thousand lives; the search stops at the first. */
 const LIVES_TO_FIND_A_FAULT = 100_000;
 
-/** A yes as it was given: by whom, and what they were told when they gave it. */
+/** An approval: who gave it, and what they were shown at the time. */
 type Yes = { readonly by: string; readonly at: number; readonly gate: string };
 
 /** Keeps what was said and opened in one life, and finds the first call that nobody had agreed to. */
@@ -122,7 +122,7 @@ describe("whatever people, time and the world do", () => {
     expect(takenOver).toBeGreaterThan(LIVES / 100);
   });
 
-  it("an open run always stands somewhere, people can be told where, and its state is what its events say", () => {
+  it("an open run is always in a phase that can be described, and its state matches its events", () => {
     fc.assert(
       fc.property(life, (given) => {
         live(given, ({ before, events, after }) => {

@@ -196,7 +196,7 @@ export function live(
 ): OpenRun | Run {
   let run: Run = initialRun;
   let at = T0;
-  const tell = (body: object, version: Move["version"]): void => {
+  const dispatch = (body: object, version: Move["version"]): void => {
     const command = { ...body, at } as RunCommand;
     const before = run;
     const decision = decideBy(command, before, version === "this" ? program : NEWER);
@@ -204,10 +204,10 @@ export function live(
     for (const event of events) run = evolve(run, event);
     look({ before, command, events, after: run });
   };
-  for (const body of [start, ...BEGINNING, ...(agreed ? AGREED : [])]) tell(body, "this");
+  for (const body of [start, ...BEGINNING, ...(agreed ? AGREED : [])]) dispatch(body, "this");
   for (const { make, laterMs, version } of moves) {
     at += laterMs;
-    tell(make(run), version);
+    dispatch(make(run), version);
   }
   return run;
 }

@@ -17,7 +17,7 @@ const LOOK = { id: "look", title: "Is it listed?", check: "test.peers", expect: 
 
 function answered(more: object, value = false): Play {
   const play = playBook(bookOf([{ ...LOOK, ...more }]));
-  play.tell(known("look", value));
+  play.send(known("look", value));
   return play;
 }
 
@@ -71,7 +71,7 @@ describe("a check whose expectation does not hold", () => {
   it("is not green either when it ends an included runbook", () => {
     const inner = innerOf([{ ...LOOK, otherwise: { finish: "resolved", say: "Nothing to do." } }]);
     const play = playBook(bookOf([{ id: "sub", include: "inner", with: { word: "w" } }]), { inner });
-    play.tell(known("sub.look", false));
+    play.send(known("sub.look", false));
     expect(play.steps()).toEqual(["sub done", "sub.look unexpected"]);
   });
 

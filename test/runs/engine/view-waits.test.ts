@@ -108,7 +108,7 @@ describe("the view of a run that is being aborted", () => {
   it("says that it looks at what is left, during the steps of onCancel", () => {
     const onCancel = { steps: [{ id: "look", check: "test.peers" }] };
     const run = playBook(bookOf([{ id: "work", manual: "Work." }], { onCancel }));
-    run.tell(abort);
+    run.send(abort);
     expect(viewRun(run.open()).stateText).toBe("being aborted by bob: looking at what is left");
   });
 });

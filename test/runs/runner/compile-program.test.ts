@@ -178,7 +178,7 @@ describe("compileProgram, of blocks", () => {
     expect(stepOf("rolling.part.look", nested).condition({ ...scope, result: seal })).toBe(true);
   });
 
-  it("asks its question, and tells after a loop how the rounds did", () => {
+  it("asks its question, and reports after a loop how the rounds did", () => {
     expect(stepOf("how_many", nested).text(after)).toBe("How many of vault 2?");
     const rolling = { count: 2, done: 1, failed: 1, skipped: 0 };
     expect(stepOf("end", nested).text({ ...after, steps: { rolling } })).toBe("1 of 2");

@@ -395,21 +395,21 @@ describe("instances side by side", () => {
     expect(await standOf(first, runId)).toBe("resolved");
   });
 
-  it("tell their subscribers of a change that another made", async () => {
+  it("notify their subscribers of a change that another made", async () => {
     const world = createWorld();
     const first = await world.begun(1);
     const runId = await started(first);
-    const told: string[] = [];
-    const end = first.service.subscribe((id) => told.push(id));
+    const notified: string[] = [];
+    const end = first.service.subscribe((id) => notified.push(id));
     await world.time.advance(2 * SECOND);
-    expect(told).toEqual([]);
+    expect(notified).toEqual([]);
     const vote = { type: "approve", runId, gateId: "remove.1", by: bob, phrase: "prod" } as const;
     await asks(world.instance(2), vote);
     await world.time.advance(2 * SECOND);
-    expect(told).toEqual([runId]);
+    expect(notified).toEqual([runId]);
     end();
     await asks(first, { type: "abort", runId, by: alice, reason: "enough" });
-    expect(told).toEqual([runId]);
+    expect(notified).toEqual([runId]);
   });
 });
 

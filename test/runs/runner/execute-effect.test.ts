@@ -152,7 +152,7 @@ describe("carryOut", () => {
     expect(asked).toEqual([]);
   });
 
-  it("tells the probe when the call was about to be made", async () => {
+  it("passes the probe the time at which the call was about to be made", async () => {
     let seen: unknown;
     const { checks, actions } = registriesOf(goodOutside());
     const action = actions.get("test.remove-peer");

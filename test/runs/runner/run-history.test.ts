@@ -22,7 +22,7 @@ function attempted(action: string, at: number): RunEvent {
 }
 
 describe("the history of runs", () => {
-  it("tells the calls of a run with their times, how it ended, and who began it, newest run first", async () => {
+  it("returns the calls of a run with their times, how it ended, and who began it, newest run first", async () => {
     const store = createMemoryStore();
     const about = { runbook: "emergency-seal" };
     await store.runs.append("old", 0, [started(), attempted("vault.seal-cluster", 5), finished()], ended(about));

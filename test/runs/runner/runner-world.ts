@@ -62,7 +62,7 @@ export function goodOutside(): Outside {
 
 export type Registries = { readonly checks: ReadonlyMap<string, Check>; readonly actions: ReadonlyMap<string, Action> };
 
-/** The check `test.peers` and the action `test.remove-peer`; `note` is told of every question to the outside. */
+/** The check `test.peers` and the action `test.remove-peer`; `note` is called for every external request. */
 export function registriesOf(outside: Outside, note: (what: string) => void = () => {}): Registries {
   const peers = defineCheck({
     name: "test.peers",

@@ -105,7 +105,7 @@ describe("a schedule", () => {
     expect(await runIds()).toEqual([runAt(FIRST)]);
   });
 
-  it("skips a start while its run is open, tells that run, and does not make the start up", async () => {
+  it("skips a start while its run is open, notifies that run, and does not make the start up", async () => {
     const { instance, keep, goTo, runIds } = await scheduledWorld();
     await goTo(FIRST);
     await keep();

@@ -27,10 +27,10 @@ const runbook = runbookOf(
 );
 
 /** What a hundred clicks led to: how many happened, how often their event is new in the timeline, and why the others did not. */
-type Told = { readonly happened: number; readonly events: number; readonly codes: readonly string[] };
+type ClickResults = { readonly happened: number; readonly events: number; readonly codes: readonly string[] };
 
 type Town = {
-  readonly click: (request: RunRequest, event: RunEvent["type"]) => Promise<Told>;
+  readonly click: (request: RunRequest, event: RunEvent["type"]) => Promise<ClickResults>;
   /** Waits until the run is in a phase. */
   readonly until: (phase: string) => Promise<void>;
   readonly request: (request: RunRequest) => Promise<void>;
@@ -113,7 +113,7 @@ function townOf({ runs }: RunParts, { left, right, runId, callLeft, answerCall }
   };
 }
 
-const once = (...codes: readonly string[]): Told => ({ happened: 1, events: 1, codes });
+const once = (...codes: readonly string[]): ClickResults => ({ happened: 1, events: 1, codes });
 
 async function clickEverything(stores: Stores): Promise<void> {
   await withTown(stores, async ({ click, until, request, callLeft, answerCall }, runId) => {

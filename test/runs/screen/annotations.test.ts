@@ -40,7 +40,7 @@ describe.each(["Plain words.", ALARMING, "Do not start the runbook lost-peer."])
     it.each([true, false])("offers and warns as the chosen sentence declares (condition: %s)", (holds) => {
       const both = [{ when: "result.known", warning: say, offer: ["lost-peer", "self"] }, { else: say }];
       const play = playBook(bookOf([{ ...CHECK, expect: "true", shows: { both } }], { ...EXPLICIT, foldChecks: true }));
-      play.tell(known("look", holds));
+      play.send(known("look", holds));
       expect(shown(play.events())).toEqual(holds ? { offers: ["lost-peer", "outer"], warnings: ["look"] } : NOTHING);
     });
 
@@ -54,7 +54,7 @@ describe.each(["Plain words.", ALARMING, "Do not start the runbook lost-peer."])
       ["a failed check", { ...CHECK, shows: { yes: say, no: text } }],
     ])("shows the offer of %s", (_name, step) => {
       const play = playBook(bookOf([step], EXPLICIT));
-      if ("check" in step) play.tell(known("look", false));
+      if ("check" in step) play.send(known("look", false));
       expect(shown(play.events()).offers).toEqual(["lost-peer"]);
     });
 
@@ -62,7 +62,7 @@ describe.each(["Plain words.", ALARMING, "Do not start the runbook lost-peer."])
       const play = playBook(
         bookOf([{ id: "a", say: [{ say, offer: "upgrade" }], finish: "resolved" }], { ...EXPLICIT, goal }),
       );
-      play.tell(known("$goal1", holds));
+      play.send(known("$goal1", holds));
       expect(shown(play.events()).offers).toEqual([holds ? "upgrade" : "lost-peer"]);
     });
 
@@ -70,12 +70,12 @@ describe.each(["Plain words.", ALARMING, "Do not start the runbook lost-peer."])
       const manual = [{ say, warning: "Hands off ${inputs.node}.", offer: "lost-peer" }];
       const play = playBook(bookOf([{ id: "work", manual, remedy: { kind: "stop" } }], EXPLICIT));
       const offers = ["", "no quorum", ""].map((objection) => {
-        play.tell({ type: "record-check", step: "work", at: T0 + 1, outcome: { ok: true, value: { objection } } });
+        play.send({ type: "record-check", step: "work", at: T0 + 1, outcome: { ok: true, value: { objection } } });
         return shown(play.events()).offers;
       });
       expect(offers).toEqual([["lost-peer"], [], ["lost-peer"]]);
       expect(play.open().phase).toMatchObject({ text: `${say} Hands off vault-2.` });
-      play.tell({ type: "confirm-manual", step: "work", ...alice });
+      play.send({ type: "confirm-manual", step: "work", ...alice });
       const { run } = loaded(play.events());
       expect(run.steps.map((step) => keptText(run, step))).toEqual(["Hands off vault-2."]);
     });
@@ -113,7 +113,7 @@ describe.each([
   it.each(["ask", "stop", "continue"])("ignores a server's error (onFailure: %s)", (onFailure) => {
     const play = playBook(bookOf([{ ...CHECK, onFailure }]));
     const failure = { reason: "refused", message: ALARMING, retryable: false } as const;
-    play.tell({ type: "record-check", step: "look", at: T0, outcome: { ok: false, failure } });
+    play.send({ type: "record-check", step: "look", at: T0, outcome: { ok: false, failure } });
     expect(shown(stored(play.events()))).toEqual(NOTHING);
   });
 
@@ -175,7 +175,7 @@ it.each(["BREAK-GLASS: not needed", "Confirmed the point of no return with bob"]
   "treats a person's note %j as any other",
   (text) => {
     const play = playBook(bookOf([{ id: "work", manual: "Work." }]));
-    play.tell({ type: "note", text, ...alice });
+    play.send({ type: "note", text, ...alice });
     expect(play.open().notes.map((note) => noteKind(play.open(), note))).toStrictEqual([undefined]);
   },
 );

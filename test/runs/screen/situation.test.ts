@@ -1,21 +1,21 @@
 import { expect, it } from "@jest/globals";
-import type { ToldProblem } from "../../../src/diagnosis/told-cluster.ts";
+import type { ProblemView } from "../../../src/diagnosis/status-view.ts";
 import type { OpenRun } from "../../../src/runs/engine/run.ts";
 import { situationOf } from "../../../src/runs/screen/situation.ts";
 import { loaded } from "../../slack/draw/draw.ts";
 import { started, T0 } from "../../slack/timeline.ts";
-import { SEALED, toldProblem } from "../../slack/told.ts";
+import { SEALED, problemView } from "../../slack/status-views.ts";
 
 const run = loaded([started("R1")]).run as OpenRun;
-const own = toldProblem("Its own.", { severity: "warning" });
-const sentences = (...problems: ToldProblem[]) => situationOf(run, { ...SEALED, problems }, T0)?.sentences;
+const own = problemView("Its own.", { severity: "warning" });
+const sentences = (...problems: ProblemView[]) => situationOf(run, { ...SEALED, problems }, T0)?.sentences;
 
 it.each([
   ["another runbook's", { severity: "warning", runbook: "stale-backup" }, "Its own (+1 more)."],
   ["another node's", { severity: "warning", node: "vault-1" }, "Its own (+1 more)."],
   ["a graver", { severity: "critical", runbook: "no-leader" }, "The other (+1 more)."],
 ] as const)("a card chooses between its run's problem and %s problem", (_name, other, first) => {
-  expect(sentences(toldProblem("The other.", other), own)).toEqual([first, SEALED.doNot[0]]);
+  expect(sentences(problemView("The other.", other), own)).toEqual([first, SEALED.doNot[0]]);
 });
 
 it("a card shows no reading from before its run began", () => {
@@ -23,12 +23,12 @@ it("a card shows no reading from before its run began", () => {
 });
 
 it("a card has one prohibition at most", () => {
-  expect(sentences(toldProblem("Sealed on purpose. Do not unseal.", { hasProhibition: true }))).toHaveLength(1);
-  expect(sentences(toldProblem("The server answered: Do not retry."))).toHaveLength(2);
+  expect(sentences(problemView("Sealed on purpose. Do not unseal.", { hasProhibition: true }))).toHaveLength(1);
+  expect(sentences(problemView("The server answered: Do not retry."))).toHaveLength(2);
 });
 
 it("a card only counts the maintenance that its run is not about", () => {
-  const backup = toldProblem("No backup.", { severity: "warning", runbook: "stale-backup", isMaintenance: true });
+  const backup = problemView("No backup.", { severity: "warning", runbook: "stale-backup", isMaintenance: true });
   expect(sentences(backup)?.[0]).toBe("up, with 1 maintenance warning.");
   expect(sentences({ ...backup, runbook: run.runbook.id })?.[0]).toBe("No backup.");
 });

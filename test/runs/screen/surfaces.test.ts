@@ -54,7 +54,7 @@ describe("a result before a task", () => {
     { name: "fold: true", step: { id: "look", say: "Xyzzy.", fold: true }, isShown: false },
   ])("is always under Details, and shown at once: $isShown, for $name", async ({ step, foldChecks, isShown }) => {
     const play = playBook(bookOf([step, TASK], { foldChecks }));
-    play.tell(known("look", true));
+    play.send(known("look", true));
     expect(firstScreens(play.events()).map((screen) => screen.includes("Xyzzy"))).toEqual([isShown, isShown, isShown]);
     expect(draw(play.events()).messages).toHaveLength(2);
     expect(await detailsOf(play.events())).toContain("Xyzzy");
@@ -62,7 +62,7 @@ describe("a result before a task", () => {
 
   it.each([true, false])("moves to Slack's next message unless the task was posted: %s", (wasPosted) => {
     const play = playBook(bookOf([{ id: "warn", say: "Xyzzy." }, TASK]));
-    play.tell({ type: "confirm-manual", step: "work", ...alice });
+    play.send({ type: "confirm-manual", step: "work", ...alice });
     const postedAt = (key: string) => (wasPosted && key === "run:R1/manual:work:1" ? T0 : undefined);
     const end = messageOf("run:R1/end", play.events(), { waits: { ...WAITS, postedAt } });
     expect(visibleText(end).includes("Xyzzy")).toBe(!wasPosted);
@@ -89,7 +89,7 @@ describe("every surface", () => {
     const remedy = { kind: "stop", node: "${inputs.node}" };
     const play = playBook(bookOf([{ ...TASK, title: "Halt it", help: "Try the-command twice.", remedy }]));
     const verdict = (objection: string) =>
-      play.tell({ type: "record-check", step: "work", at: T0 + 1, outcome: { ok: true, value: { objection } } });
+      play.send({ type: "record-check", step: "work", at: T0 + 1, outcome: { ok: true, value: { objection } } });
     verdict("");
     for (const screen of firstScreens(play.events())) expect(screen).toMatch(/Halt it \(vault-2\)[^]*the-command/u);
     verdict("prod would lose quorum.");

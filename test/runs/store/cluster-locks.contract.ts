@@ -14,7 +14,7 @@ export function clusterLocksContract(open: () => Store | Promise<Store>): void {
     });
     afterEach(async () => await store.close());
 
-    it("are taken by the first run, and tell every other who has them since when", async () => {
+    it("are taken by the first run, and report to every other who has them since when", async () => {
       expect(await locks.acquire("prod", "R1", 100)).toEqual({ runId: "R1", since: 100 });
       expect(await locks.acquire("prod", "R2", 200)).toEqual({ runId: "R1", since: 100 });
     });
@@ -47,7 +47,7 @@ export function clusterLocksContract(open: () => Store | Promise<Store>): void {
       expect(await locks.acquire("prod", "R2", 200)).toEqual({ runId: "R2", since: 200 });
     });
 
-    it("have one holder when twenty runs want one at once, and all are told the same", async () => {
+    it("have one holder when twenty runs want one at once, and all get the same result", async () => {
       const runs = Array.from({ length: 20 }, (_, index) => `R${index}`);
       const answers = await Promise.all(runs.map(async (run, index) => await locks.acquire("prod", run, index)));
       expect(new Set(answers.map(({ runId }) => runId)).size).toBe(1);

@@ -61,7 +61,7 @@ export function inboxContract(open: () => Store | Promise<Store>): void {
       { name: "halves of characters", id: "\ud83d", other: "\ud83e" },
       { name: "quotes and signs of SQL", id: "'; DROP TABLE inbox; --", other: "'; DROP TABLE outbox; --" },
       { name: "one character in two spellings", id: "\u00e9", other: "e\u0301" },
-    ])("tells an id of $name from another", async ({ id, other }) => {
+    ])("distinguishes an id of $name from another", async ({ id, other }) => {
       expect(await first(id)).toBe(true);
       expect(await first(id)).toBe(false);
       expect(await first(other)).toBe(true);

@@ -136,7 +136,7 @@ function settleContract(outbox: () => Outbox): void {
     expect(revisions).toHaveLength(4);
   });
 
-  it("puts a subject aside until it is due again, and tells when that is", async () => {
+  it("postpones a subject until it is due again, and reports when that is", async () => {
     const item = await noted("run:R1");
     expect(await outbox().settle(item, NOW + 1000)).toBe(true);
     expect(await outbox().due(NOW + 999, 10)).toEqual([]);
@@ -147,7 +147,7 @@ function settleContract(outbox: () => Outbox): void {
     expect(await outbox().nextDueAt(NOW + 1000)).toBeUndefined();
   });
 
-  it("tells of several that were put aside the next", async () => {
+  it("reports the next of several postponed subjects", async () => {
     for (const [subject, againAt] of [
       ["run:R1", NOW + 3000],
       ["run:R2", NOW + 1000],
@@ -213,38 +213,38 @@ function alertsContract(store: () => Store): void {
 }
 
 function listenersContract(store: () => Store): void {
-  it("tells them of every note when it can be read, and of nothing else", async () => {
+  it("notifies them of every note when it can be read, and of nothing else", async () => {
     const { runs, alerts, outbox } = store();
-    let told = 0;
-    // PostgreSQL may tell once more, when its connection for listening is there.
-    const tellsOf = async (change: () => Promise<unknown>): Promise<boolean> => {
-      const before = told;
+    let notifications = 0;
+    // PostgreSQL may notify once more, when its connection for listening is there.
+    const notifiesOf = async (change: () => Promise<unknown>): Promise<boolean> => {
+      const before = notifications;
       await change().catch(() => {});
-      return told > before;
+      return notifications > before;
     };
     const end = outbox.watch(() => {
-      told += 1;
+      notifications += 1;
     });
-    expect(await tellsOf(async () => await outbox.note("home:U1", NOW))).toBe(true);
-    expect(await tellsOf(async () => await runs.append("R1", 0, [said("one")], summary()))).toBe(true);
-    expect(await tellsOf(async () => await alerts.put(alertGroup()))).toBe(true);
+    expect(await notifiesOf(async () => await outbox.note("home:U1", NOW))).toBe(true);
+    expect(await notifiesOf(async () => await runs.append("R1", 0, [said("one")], summary()))).toBe(true);
+    expect(await notifiesOf(async () => await alerts.put(alertGroup()))).toBe(true);
     end();
-    expect(await tellsOf(async () => await outbox.note("home:U1", NOW))).toBe(false);
+    expect(await notifiesOf(async () => await outbox.note("home:U1", NOW))).toBe(false);
   });
 
-  it("tells each of them, also one that listens twice, until that one has ended it", async () => {
-    const told: string[] = [];
-    const both = (): void => void told.push("both");
+  it("notifies each of them, also one that listens twice, until that one unsubscribes", async () => {
+    const notifications: string[] = [];
+    const both = (): void => void notifications.push("both");
     const ends = [store().outbox.watch(both), store().outbox.watch(both)];
     await store().outbox.note("home:U1", NOW);
-    expect(told.length).toBeGreaterThanOrEqual(2);
+    expect(notifications.length).toBeGreaterThanOrEqual(2);
     ends[0]?.();
-    told.length = 0;
+    notifications.length = 0;
     await store().outbox.note("home:U1", NOW);
-    expect(told.length).toBeGreaterThanOrEqual(1);
+    expect(notifications.length).toBeGreaterThanOrEqual(1);
     ends[1]?.();
-    told.length = 0;
+    notifications.length = 0;
     await store().outbox.note("home:U1", NOW);
-    expect(told).toEqual([]);
+    expect(notifications).toEqual([]);
   });
 }

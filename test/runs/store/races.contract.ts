@@ -17,7 +17,10 @@ export type SharedStore = {
   readonly elapse: (place: Place, ms: number) => Promise<void>;
 };
 
-/** Lets a child append until so many appends were acknowledged, kills it with SIGKILL, and gives the last version that it was told. */
+/**
+ * Lets a child append until so many appends were acknowledged, kills it with SIGKILL, and returns the last acknowledged
+ * version.
+ */
 async function killAfter(place: Place, acknowledged: number): Promise<number> {
   const child = startChild("append-forever", place, "R1");
   const versions: number[] = [];
@@ -69,7 +72,7 @@ export function racesContract({ make, open, elapse }: SharedStore): void {
     const place = await make();
     const store = await open(place);
     const [noting] = await startReady("note-racing", place, ["noting"]);
-    noting?.tell(APPENDS);
+    noting?.send(APPENDS);
     const ended = noting?.next();
     const notes = { over: false };
     void ended?.then(() => (notes.over = true));
@@ -91,7 +94,7 @@ export function racesContract({ make, open, elapse }: SharedStore): void {
   it("lets exactly one of two processes be the first who takes what Slack delivered to both", async () => {
     const racers = await startReady("take-racing", await make(), ["left", "right"]);
     for (let click = 0; click < APPENDS; click += 1) {
-      for (const { tell } of racers) tell(`click-${click}`);
+      for (const { send } of racers) send(`click-${click}`);
       const answers = await Promise.all(racers.map(async ({ next }) => await next()));
       expect(new Set(answers)).toEqual(new Set(["first", "taken"]));
     }
@@ -103,7 +106,7 @@ export function racesContract({ make, open, elapse }: SharedStore): void {
     const racers = await startReady("append-racing", place, names);
     const winners: string[] = [];
     for (let expected = 0; expected < APPENDS; expected++) {
-      for (const { tell } of racers) tell(expected);
+      for (const { send } of racers) send(expected);
       const answers = await Promise.all(racers.map(async ({ next }) => await next()));
       expect(new Set(answers)).toEqual(new Set(["won", "lost"]));
       winners.push(names[answers.indexOf("won")] ?? "");
@@ -120,7 +123,7 @@ export function racesContract({ make, open, elapse }: SharedStore): void {
     const place = await make();
     const racers = await startReady("lock-racing", place, ["left", "right"]);
     for (let round = 1; round <= LOCKS; round++) {
-      for (const { tell } of racers) tell(round * HOUR_MS);
+      for (const { send } of racers) send(round * HOUR_MS);
       const answers = await Promise.all(racers.map(async ({ next }) => await next()));
       expect(new Set(answers)).toEqual(new Set([String(round), "refused"]));
       await elapse(place, HOUR_MS);
@@ -130,16 +133,16 @@ export function racesContract({ make, open, elapse }: SharedStore): void {
   it("leaves a timed lock to the other when its holder is killed, as soon as its time is over and not before", async () => {
     const place = await make();
     const [holder, other] = await startReady("lock-racing", place, ["holder", "other"]);
-    holder?.tell(HOUR_MS);
+    holder?.send(HOUR_MS);
     expect(await holder?.next()).toBe("1");
 
     await holder?.kill();
 
     await elapse(place, 59 * MINUTE_MS);
-    other?.tell(HOUR_MS + 59 * MINUTE_MS);
+    other?.send(HOUR_MS + 59 * MINUTE_MS);
     expect(await other?.next()).toBe("refused");
     await elapse(place, MINUTE_MS);
-    other?.tell(2 * HOUR_MS);
+    other?.send(2 * HOUR_MS);
     expect(await other?.next()).toBe("2");
   });
 }

@@ -30,16 +30,16 @@ export function releasedStoreContract(open: () => Store | Promise<Store>): void 
   it("has every run as it was: its events, its chain with the same head, and its summary", async () => {
     const listed = await store.runs.list({ limit: 10 });
     expect(listed.map(({ id }) => id)).toEqual(Object.keys(RUNS).toReversed());
-    for (const { id, version, summary: told } of listed) {
+    for (const { id, version, summary: listedSummary } of listed) {
       const stored = await store.runs.read(id);
       const run = replay(stored.map(({ event }) => event));
       if (run.status === "none") throw new Error(`there is no run ${id}`);
       expect(await store.runs.verify(id)).toBeUndefined();
       const head = stored.at(-1)?.hash ?? "";
-      expect({ version, state: told.state, phase: told.phase, head: head.slice(0, 16) }).toEqual(
+      expect({ version, state: listedSummary.state, phase: listedSummary.phase, head: head.slice(0, 16) }).toEqual(
         RUNS[id as keyof typeof RUNS],
       );
-      expect(told).toStrictEqual(summarize(run));
+      expect(listedSummary).toStrictEqual(summarize(run));
       const file = exportRun({ run, head, stored, firstBreak: undefined, exportedAt: T0 });
       expect(verifyExport(exportText(file), chainHash)).toMatchObject({ ok: true, redacted: [] });
     }

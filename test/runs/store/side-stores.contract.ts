@@ -5,7 +5,7 @@ import type { Machine } from "../../../src/runs/store/holder.ts";
 import type { Store } from "../../../src/runs/store/store.ts";
 import { ended, finished, said, summary } from "./run-fixtures.ts";
 
-/** Makes an alert group as Alertmanager told it at a time. */
+/** Makes an alert group as Alertmanager reported it at a time. */
 export function alertGroup(changes: Partial<AlertGroup> = {}): AlertGroup {
   const alert = {
     fingerprint: "f1",
@@ -93,14 +93,14 @@ function alertsContract(store: () => Store): void {
   });
 
   it("merges writes that come at once one after the other, so that none is lost", async () => {
-    const count: MergeGroups = (known, told) => ({ ...told, notShown: (known?.notShown ?? 0) + 1 });
+    const count: MergeGroups = (known, incoming) => ({ ...incoming, notShown: (known?.notShown ?? 0) + 1 });
     await Promise.all(Array.from({ length: 10 }, async () => await store().alerts.put(alertGroup(), count)));
     expect((await store().alerts.get(alertGroup().key))?.notShown).toBe(10);
   });
 
   it("stores what a merge says, also if it was received earlier by another replica's clock", async () => {
     await store().alerts.put(alertGroup());
-    await store().alerts.put(alertGroup({ status: "resolved", receivedAt: 199 }), (_known, told) => told);
+    await store().alerts.put(alertGroup({ status: "resolved", receivedAt: 199 }), (_known, incoming) => incoming);
     expect(await store().alerts.firing()).toEqual([]);
   });
 
@@ -239,7 +239,7 @@ function pruningContract(store: () => Store): void {
       drill: ended({ drill: true }),
     };
     for (const id of ["open", "open too"]) await store().runs.append(id, 0, [said("one")], summary());
-    for (const [id, told] of Object.entries(runs)) await store().runs.append(id, 0, [finished()], told);
+    for (const [id, incoming] of Object.entries(runs)) await store().runs.append(id, 0, [finished()], incoming);
     expect([await dueBefore(50), await dueBefore(100)]).toEqual([["old"], ["old", "young"]]);
   });
 

@@ -58,7 +58,7 @@ export function timedLockContract(open: () => Store | Promise<Store>, elapse: El
       expect(await lock.acquire("prod", await at(201))).toBeUndefined();
     });
 
-    it("tells a holder that was late that another has it, and takes nothing from that one", async () => {
+    it("reports to a late holder that another has it, and takes nothing from that one", async () => {
       const late = await taken(0);
       const next = await taken(60);
       expect(await lock.renew(late, await at(61))).toBe(false);

@@ -212,7 +212,7 @@ describe("membership", () => {
     expect(await clusterId()).toMatchObject({ cluster_id: expect.not.stringMatching(cluster.clusterId) });
   });
 
-  it("removes a live node without telling it: OpenBao's goes on as a standby, Vault's shuts itself", async () => {
+  it("removes a live node without notifying it: OpenBao's goes on as a standby, Vault's shuts itself", async () => {
     await using openbao = await start();
     await call(openbao, "vault-0", "POST", "sys/storage/raft/remove-peer", { server_id: "vault-2" });
     expect(await get(openbao, "vault-2", "sys/health")).toMatchObject({ status: 429, body: { sealed: false } });
@@ -376,7 +376,7 @@ describe("faults", () => {
     expect(world.cluster.calls).toEqual([{ method: "GET", path: "sys/metrics", node: "vault-1" }]);
   });
 
-  it("counts leases as told", async () => {
+  it("counts leases as configured", async () => {
     await using world = await start();
     world.cluster.setLeases({ total: 70_000, irrevocable: { auth_token_1: 3, database_2: 4 } });
     expect(await get(world, "vault-0", "sys/leases/count?type=irrevocable")).toMatchObject({

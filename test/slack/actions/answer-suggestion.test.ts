@@ -103,7 +103,7 @@ describe("a list that is searched", () => {
     expect(await values(bot, filling(bot, BLOCKS.runInput("node"), ""))).toHaveLength(100);
   });
 
-  it("gives nothing to a stranger, counts that, and nothing when nobody can tell who asks", async () => {
+  it("suggests nothing to a stranger, which is counted, or to a user who cannot be identified", async () => {
     const bot = fakeBot({ catalog: books, clusters: CLUSTERS });
     expect(await values(bot, picking("", "U0DAVE"))).toEqual([]);
     expect(bot.refusals).toEqual(["role"]);

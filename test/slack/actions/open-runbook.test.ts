@@ -101,7 +101,7 @@ describe("the form of an alert's runbook", () => {
     expect(bot.runs.started).toEqual([expect.objectContaining({ runbook: "kms-gone" })]);
   });
 
-  it("tells who may only look that they may not, and counts it", async () => {
+  it("refuses a viewer with a message, and counts it", async () => {
     const bot = await fires(true, "viewer");
     await openRunbookForm(bot, bot.click(VALUE));
     expect(bot.shown()).toContain("You need the role responder to start a runbook; you have viewer.");

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "@jest/globals";
-import type { ToldCluster } from "../../../src/diagnosis/told-cluster.ts";
+import type { ClusterStatusView } from "../../../src/diagnosis/status-view.ts";
 import { positionOf } from "../../support/position.ts";
 import { catalogOf, factsOf, fakeBot, runbookOf, type, type FakeBot } from "../fake-bot.ts";
 import { alertGroup, checked, finished, gateOpened, manualBegun, started, T0 } from "../timeline.ts";
-import { IS_SEALED, toldNode } from "../told.ts";
+import { IS_SEALED, nodeView } from "../status-views.ts";
 import { clusterOf } from "../world.ts";
 
 /** Two open runs and one that ended, three runbooks, an alert that fires. */
@@ -280,7 +280,7 @@ describe("/vault status", () => {
     const bot = fakeBot({ clusters });
     const down = clusters.map((cluster) =>
       factsOf(cluster, {
-        nodes: cluster.nodes.map(({ name }) => toldNode(name, "unreachable")),
+        nodes: cluster.nodes.map(({ name }) => nodeView(name, "unreachable")),
       }),
     );
     const insight = { ...bot.insight, cluster: async (name: string) => down.find(({ cluster }) => cluster === name) };
@@ -291,7 +291,7 @@ describe("/vault status", () => {
     const bot = fakeBot();
     const [prod] = bot.clusters;
     if (prod === undefined) throw new Error("there is a cluster");
-    const say = async (found: ToldCluster | undefined): Promise<string> =>
+    const say = async (found: ClusterStatusView | undefined): Promise<string> =>
       await type({ ...bot, insight: { ...bot.insight, cluster: async () => found } }, "status prod");
     const unknown = ["not known: leader-writes-nothing, because no token is configured"];
     expect(await say(factsOf(prod, { gaps: unknown[0] }))).toContain(`:grey_question: ${unknown[0]}`);
@@ -441,7 +441,7 @@ describe("/vault runbook", () => {
     expect(await type(fakeBot({ catalog: catalogOf() }), "runbook")).toContain("There are no runbooks.");
   });
 
-  it("tells why the run service does not start it", async () => {
+  it("explains why the run service does not start it", async () => {
     const bot = busyBot();
     bot.runs.answerStart = () => ({ ok: false, why: "carol may not start runs; <no>", code: "role" });
     expect(await type(bot, "runbook stale-backup", VIEWER)).toContain("carol may not start runs; &lt;no&gt;");

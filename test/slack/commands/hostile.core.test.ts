@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { readWords } from "../../../src/slack/commands/read-words.ts";
 import { catalogOf, factsOf, fakeBot, runbookOf, type, type FakeBot } from "../fake-bot.ts";
 import { checked, gateOpened, started, stuck, T0 } from "../timeline.ts";
-import { toldProblem } from "../told.ts";
+import { problemView } from "../status-views.ts";
 import { clusterOf } from "../world.ts";
 
 const SECRET = `hvs.${"Canary0".repeat(5)}`;
@@ -61,7 +61,7 @@ function botOf(text: string, count: number): FakeBot {
                 doNot: [name],
                 gaps: name,
                 unknown: [name],
-                problems: [toldProblem(name, { advice: name })],
+                problems: [problemView(name, { advice: name })],
               }),
         );
       },

@@ -4,7 +4,7 @@ import { loadCatalog } from "../../../src/runbook/catalog/load.ts";
 import { pickRunbook } from "../../../src/slack/actions/start-run.ts";
 import type { Bot } from "../../../src/slack/bot.ts";
 import { CHANNEL, fakeBot, type, type FakeBot } from "../fake-bot.ts";
-import { toldProblem, WELL } from "../told.ts";
+import { problemView, WELL } from "../status-views.ts";
 
 /** What people type after `/vault`, by the runbook that they mean. */
 const PHRASES = {
@@ -198,7 +198,7 @@ describe("typing as people do", () => {
   });
 
   it("preselects the one node that is sealed", async () => {
-    const bot = botWith(toldProblem("Sealed."));
+    const bot = botWith(problemView("Sealed."));
     await type(bot, "unseal");
     expect(prefilled(bot)).toEqual(["prod", "vault-2"]);
   });
@@ -206,7 +206,7 @@ describe("typing as people do", () => {
 
 describe("buttons", () => {
   it("of /vault runbook are those for the current problems, then the usual five", async () => {
-    expect(buttonsOf(await type(botWith(toldProblem("Sealed.")), "runbook"))).toEqual([
+    expect(buttonsOf(await type(botWith(problemView("Sealed.")), "runbook"))).toEqual([
       "sealed-node?cluster=prod&node=vault-2",
       "sealed-node",
       "no-leader",
@@ -217,7 +217,7 @@ describe("buttons", () => {
   });
 
   it("of /vault status lead from every problem to its runbook, or else to the general one", async () => {
-    const bot = botWith(toldProblem("Sealed."), toldProblem("Odd.", { runbook: "none" }));
+    const bot = botWith(problemView("Sealed."), problemView("Odd.", { runbook: "none" }));
     expect(buttonsOf(await type(bot, "status"))).toEqual([
       "sealed-node?cluster=prod&node=vault-2",
       "diagnose?cluster=prod",

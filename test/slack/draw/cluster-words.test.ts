@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { clusterState, clusterWords } from "../../../src/slack/draw/cluster-words.ts";
-import { IS_SEALED, SEALED, toldNode, toldProblem, WELL } from "../told.ts";
+import { IS_SEALED, SEALED, nodeView, problemView, WELL } from "../status-views.ts";
 
 describe("how a cluster stands", () => {
   it("is shown at a glance, in the words of the terminal", () => {
@@ -8,7 +8,7 @@ describe("how a cluster stands", () => {
       ...WELL,
       condition: "Degraded" as const,
       state: "Degraded, 1 warning",
-      problems: [toldProblem("x", { severity: "warning" })],
+      problems: [problemView("x", { severity: "warning" })],
     };
     expect([WELL, warned, SEALED].map(clusterState)).toEqual([
       ":white_check_mark: Healthy",
@@ -27,9 +27,9 @@ describe("how a cluster stands", () => {
 
   it("counts what is too much", () => {
     const nodes = Array.from({ length: 20 }, (_, index) =>
-      toldNode(`vault-${index}`, index === 19 ? "unreachable" : "standby"),
+      nodeView(`vault-${index}`, index === 19 ? "unreachable" : "standby"),
     );
-    const problems = Array.from({ length: 5 }, (_, index) => toldProblem(`Problem ${index}.`));
+    const problems = Array.from({ length: 5 }, (_, index) => problemView(`Problem ${index}.`));
     const words = clusterWords({ ...SEALED, nodes, problems });
     expect(words).toContain("Problem 2.\nand 2 more\nvault-19 *unreachable*, vault-0 standby");
     expect(words).toContain("and 13 more");

@@ -32,7 +32,7 @@ import {
   T0,
   unknown,
 } from "../timeline.ts";
-import { SEALED, toldNode, toldProblem } from "../told.ts";
+import { SEALED, nodeView, problemView } from "../status-views.ts";
 import { asking, draw, loaded, MINUTE } from "./draw.ts";
 import { expectHarmless, expectHarmlessView, hostile } from "./hostile.ts";
 
@@ -94,14 +94,14 @@ function timelines(foreign: string): readonly (readonly RunEvent[])[] {
 
 /** Late in a night, on a cluster of which everything is foreign. */
 function context(foreign: string, steps: RunContext["steps"]): Partial<RunContext> {
-  const node = { ...toldNode(foreign, "sealed", foreign), version: foreign };
+  const node = { ...nodeView(foreign, "sealed", foreign), version: foreign };
   return {
     steps,
     now: T0 + 28 * MINUTE,
     facts: {
       ...SEALED,
       cluster: foreign,
-      problems: Array.from({ length: 30 }, () => toldProblem(foreign, { detail: foreign, helps: foreign })),
+      problems: Array.from({ length: 30 }, () => problemView(foreign, { detail: foreign, helps: foreign })),
       nodes: Array.from({ length: 30 }, () => node),
     },
     // What cannot be called is left out.

@@ -20,7 +20,7 @@ import {
   T0,
   waiting,
 } from "../timeline.ts";
-import { IS_SEALED, SEALED } from "../told.ts";
+import { IS_SEALED, SEALED } from "../status-views.ts";
 import { actionsOf, draw, messageOf, MINUTE, textOf } from "./draw.ts";
 
 const CARD = "run:R1/card";
@@ -103,7 +103,7 @@ describe("the card says how the cluster stands", () => {
     expect(textOf(CARD, events, { facts: later })).toBe(textOf(CARD, events, { facts: { ...SEALED, at: T0 } }));
   });
 
-  it("no more once the run ended: it told of that moment", () => {
+  it("not after the run has ended, because it would be out of date", () => {
     expect(textOf(CARD, [started("R1"), finished()], { facts: { ...SEALED, at: T0 } })).not.toContain(IS_SEALED);
   });
 });

@@ -112,7 +112,7 @@ describe("what a run asks of people", () => {
 });
 
 describe("what happened in a run", () => {
-  it("is told in the order in which it happened, each thing once", () => {
+  it("is posted in the order in which it happened, each thing once", () => {
     const events = [started("R1"), ...checked(), ...gateOpened(), ...attached("proof.txt")];
     expect(draw(events).messages.map(({ key }) => key)).toEqual([
       "run:R1/card",
@@ -131,7 +131,7 @@ describe("what happened in a run", () => {
     expect(draw(events).messages.map(({ key }) => key)).toEqual(["run:R1/card", "run:R1/note:0"]);
   });
 
-  it("tells in the channel, at once, that one person went past a gate", () => {
+  it("announces in the channel, at once, that one person bypassed a gate", () => {
     const note = messageOf("run:R1/note:0", [started("R1"), ...broken("nobody else is awake")]);
     expect(note).toMatchObject({ broadcast: true, urgent: true });
     expect(note.text).toContain("BREAK-GLASS: bob: nobody else is awake");

@@ -25,19 +25,19 @@ describe("a finished step", () => {
     );
   });
 
-  it("is told to the whole channel where the runbook says that nobody may miss it, and only then", () => {
+  it("is broadcast to the whole channel where the runbook says that nobody may miss it, and only then", () => {
     const [first] = runbook.steps;
-    const told = (loud: boolean) => {
+    const messageWith = (loud: boolean) => {
       const say = { id: "seal", title: first?.title, onFailure: "ask", say: "It is open again.", loud };
       const begun = { ...started("R1"), runbook: { ...runbook, steps: [say, ...runbook.steps.slice(1)] } } as RunEvent;
       return messageOf(STEP, [begun, ...checked("It is open again.")]);
     };
-    expect(told(true)).toMatchObject({
+    expect(messageWith(true)).toMatchObject({
       urgent: true,
       broadcast: true,
       text: expect.stringMatching(/^:rotating_light: /u),
     });
-    expect(() => told(false)).toThrow("no message has the key");
+    expect(() => messageWith(false)).toThrow("no message has the key");
   });
 
   it("keeps secrets out of the file too", () => {

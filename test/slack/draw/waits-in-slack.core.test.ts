@@ -35,7 +35,7 @@ describe("a gate that nobody answers", () => {
     );
   });
 
-  it("is told to somebody else after a quarter of an hour, once, also by the replica that comes after", async () => {
+  it("is escalated once after 15 minutes, also by a replica that takes over", async () => {
     const config = { escalateTo: "U0CAROL" };
     await using world = await openWorld({}, { sameTime: true });
     await world.restart({ config: { ...world.options.config, ...config } });

@@ -45,21 +45,21 @@ describe("a question that nobody answers", () => {
     expect(draw(atGate, context).againAt).toBeLessThanOrEqual(T0 + 25 * MINUTE);
   });
 
-  it("is told to nobody else where nobody is configured", () => {
+  it("is not escalated if no recipient is configured", () => {
     expect(keysOf(atGate, after(20))).not.toContain(ESCALATION);
   });
 
   it.each([
     { to: "S0ONCALL", mention: "<!subteam^S0ONCALL>" },
     { to: "U0CAROL", mention: "<@U0CAROL>" },
-  ])("is told to $to in the thread, once", ({ to, mention }) => {
+  ])("is escalated to $to in the thread, once", ({ to, mention }) => {
     expect(keysOf(atGate, after(14.9, to))).not.toContain(ESCALATION);
     const escalation = find(ESCALATION, after(15, to));
     expect(escalation?.text.startsWith(`${mention} :mega: *No answer* since`)).toBe(true);
     expect(escalation?.channel).toBeUndefined();
   });
 
-  it("is told to a channel by a post there, with the way back", () => {
+  it("is escalated to a channel by a post there, with a link back", () => {
     const escalation = find(ESCALATION, after(15, "C0ONCALL"));
     expect(escalation).toMatchObject({ channel: "C0ONCALL", mode: "once" });
     const text = JSON.stringify(escalation);

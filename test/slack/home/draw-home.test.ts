@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import type { ToldCluster } from "../../../src/diagnosis/told-cluster.ts";
+import type { ClusterStatusView } from "../../../src/diagnosis/status-view.ts";
 import type { Role } from "../../../src/people/access/person.ts";
 import type { Runbook } from "../../../src/runbook/schema.ts";
 import type { Block } from "../../../src/slack/draw/content.ts";
@@ -7,7 +7,7 @@ import { fitView } from "../../../src/slack/draw/limits.ts";
 import { keepHome } from "../../../src/slack/home/keep-home.ts";
 import { ACTIONS, KEYS } from "../../../src/slack/ids.ts";
 import { gate, gateOpened, manualBegun, runbook, started, stuck, T0, TYPED } from "../timeline.ts";
-import { IS_SEALED, SEALED, toldNode, toldProblem, WELL } from "../told.ts";
+import { IS_SEALED, SEALED, nodeView, problemView, WELL } from "../status-views.ts";
 import { actorOf, homeWorld, pageOf } from "./home-world.ts";
 
 const DAY = 86_400_000;
@@ -143,17 +143,17 @@ describe("what else waits", () => {
 
 describe("what there is to know", () => {
   it("says which clusters are well, and what is wrong with the others", async () => {
-    const page = async (told: ToldCluster | undefined) =>
+    const page = async (view: ClusterStatusView | undefined) =>
       pageOf(
         await shown(({ world }) => {
-          world.facts = told;
+          world.facts = view;
         }),
       );
     expect(await page(WELL)).toContain("*prod* :white_check_mark: Healthy · `vault-0` is active");
     expect(await page(SEALED)).toContain(
       `*prod* :warning: *Degraded* · \`vault-0\` is active\\n:rotating_light: ${IS_SEALED}`,
     );
-    const problems = [...SEALED.problems, toldProblem("It rains."), toldProblem("It snows.")];
+    const problems = [...SEALED.problems, problemView("It rains."), problemView("It snows.")];
     expect(await page({ ...SEALED, problems })).toContain(`${IS_SEALED} · and 2 more`);
     expect(await page(undefined)).toContain(":grey_question: *prod* its state is unknown");
   });
@@ -268,8 +268,8 @@ describe("a night with everything at once", () => {
     fill(world.catalog, 200);
     world.facts = {
       ...SEALED,
-      problems: Array.from({ length: 20 }, () => toldProblem("long ".repeat(100))),
-      nodes: Array.from({ length: 7 }, (_, at) => toldNode(`${"node".repeat(15)}${at}`, "sealed")),
+      problems: Array.from({ length: 20 }, () => problemView("long ".repeat(100))),
+      nodes: Array.from({ length: 7 }, (_, at) => nodeView(`${"node".repeat(15)}${at}`, "sealed")),
     };
     world.backups = Array.from({ length: 40 }, (_, at) => ({
       cluster: "prod",

@@ -1,6 +1,6 @@
 import { checkView } from "../../../src/demo/slack/check/payload.ts";
-import type { BackupFacts } from "../../../src/diagnosis/told-backup.ts";
-import type { ToldCluster } from "../../../src/diagnosis/told-cluster.ts";
+import type { BackupFacts } from "../../../src/diagnosis/backup-view.ts";
+import type { ClusterStatusView } from "../../../src/diagnosis/status-view.ts";
 import type { Actor, Role } from "../../../src/people/access/person.ts";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import type { OutboxItem } from "../../../src/runs/runner/ports.ts";
@@ -10,13 +10,13 @@ import { createHomeKeeper, type HomeParts } from "../../../src/slack/home/keep-h
 import type { DrillFacts } from "../../../src/slack/insight.ts";
 import { memoryMessages, memoryRuns } from "../memory.ts";
 import { runbook, T0 } from "../timeline.ts";
-import { WELL } from "../told.ts";
+import { WELL } from "../status-views.ts";
 
 const unasked = (): never => {
   throw new Error("the keeper asked something that this test does not know");
 };
 
-/** Says who a person is; unless told otherwise they only have a role. */
+/** Builds an actor, who by default only has a role. */
 export function actorOf(name: string, role: Role | undefined, change: Partial<Actor> = {}): Actor {
   return { id: name, name, role, groups: [], ...change };
 }
@@ -31,7 +31,7 @@ export function homeWorld(change: Partial<HomeParts> = {}) {
   const world = {
     now: T0 + 60_000,
     actor: actorOf("bob", "approver"),
-    facts: WELL as ToldCluster | undefined,
+    facts: WELL as ClusterStatusView | undefined,
     backups: [] as readonly BackupFacts[],
     drills: [] as readonly DrillFacts[],
     reads: 0,

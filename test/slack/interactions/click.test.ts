@@ -55,7 +55,7 @@ describe("pressing a button", () => {
     { name: "decided already", why: "bob approved this at 03:12 <!channel>" },
     { name: "expired", why: "this question expired at 03:34" },
     { name: "over", why: "this run ended: aborted" },
-  ])("tells the person alone, in the thread, why not: $name", async ({ why }) => {
+  ])("explains a refusal privately, in the thread: $name", async ({ why }) => {
     await using world = await openWorld();
     await withGate(world);
     const screen = world.slack.messages().find(isGate);
@@ -72,7 +72,7 @@ describe("pressing a button", () => {
   it.each([
     { name: "the card, which is the root of its thread", key: "run:R1/card", action: ACTIONS.takeOver },
     { name: "a gate that is shown in the channel too", key: "run:R1/gate:step_down.1", action: ACTIONS.approve },
-  ])("tells why not in the channel, where no thread need be open: $name", async ({ key, action }) => {
+  ])("explains a refusal in the channel, where no thread need be open: $name", async ({ key, action }) => {
     await using world = await openWorld();
     world.runs.append("R1", started("R1"), ...gateOpened({ plan: { ...gate().plan, danger: "destructive" } }));
     await world.bot.idle();
@@ -202,7 +202,7 @@ describe("opening a runbook from an alert's card", () => {
     expect(run?.threadTs).toBe(card?.ts);
   });
 
-  it("tells why it does not start", async () => {
+  it("explains why it does not start", async () => {
     await using world = await openWorld();
     await withCard(world);
     world.runs.answerStart = () => ({

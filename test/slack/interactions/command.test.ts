@@ -3,7 +3,7 @@ import { BLOCKS, VIEWS } from "../../../src/slack/ids.ts";
 import type { Insight } from "../../../src/slack/insight.ts";
 import { factsOf } from "../fake-bot.ts";
 import { checked, finished, gateOpened, started } from "../timeline.ts";
-import { IS_SEALED } from "../told.ts";
+import { IS_SEALED } from "../status-views.ts";
 import { clusterOf, littleInsight, openWorld, textOf, type World } from "../world.ts";
 
 /** Types a command as alice and gives what she alone is shown. */
@@ -160,7 +160,7 @@ describe("/vault runbook", () => {
     expect(world.runs.started).toEqual([]);
   });
 
-  it("tells why the run service does not start it", async () => {
+  it("explains why the run service does not start it", async () => {
     await using world = await openWorld();
     world.runs.answerStart = () => ({ ok: false, why: "starting needs the role responder", code: "role" });
     expect(await typed(world, "runbook sealed-node prod vault-2", "U0CAROL")).toContain("needs the role responder");

@@ -14,7 +14,7 @@ async function withGate(world: World): Promise<void> {
 }
 
 describe("what slack delivers twice", () => {
-  it("counts once when it is a click, and the person is told once", async () => {
+  it("counts once when it is a click, and the person gets one reply", async () => {
     const observer = recordingObserver();
     await using world = await openWorld({ observer });
     await withGate(world);
@@ -78,7 +78,7 @@ describe("what slack delivers twice", () => {
     expect(world.runs.asked).toHaveLength(2);
   });
 
-  it("counts all the same when the store cannot tell", async () => {
+  it("still counts when the store is unavailable", async () => {
     const away = new FailureError({ reason: "unreachable", retryable: true, message: "the database is away" });
     await using world = await openWorld({ inbox: { first: async () => await Promise.reject(away) } });
     await withGate(world);

@@ -88,10 +88,10 @@ describe("before it is known which workspace is ours", () => {
       await world.bot.idle();
       tries += 1;
     }
-    const told = world.slack.ephemerals("U0BOB").map(({ text }) => text);
-    expect(told.length).toBe(tries - 1);
-    expect(told.length).toBeGreaterThan(0);
-    for (const text of told) expect(text).toContain("Try again in a moment");
+    const replies = world.slack.ephemerals("U0BOB").map(({ text }) => text);
+    expect(replies.length).toBe(tries - 1);
+    expect(replies.length).toBeGreaterThan(0);
+    for (const text of replies) expect(text).toContain("Try again in a moment");
     expect(observer.refusals).toEqual([]);
   });
 });

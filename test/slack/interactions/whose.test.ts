@@ -80,7 +80,7 @@ describe("whose people did something", () => {
     expect(whose(body, self)).toEqual(from);
   });
 
-  it("cannot be told before we know who we are", () => {
+  it("is unknown until the bot knows its own identity", () => {
     expect(whose({ team_id: "T1" }, undefined)).toBe("unknown");
   });
 });

@@ -28,9 +28,9 @@ describe("a secret that a person pastes into a run's thread", () => {
     await using world = await openWorld({ observer });
     const threadTs = await openRun(world);
     await world.slack.as("U0ALICE").say(`mine is ${SHARE}`, { threadTs });
-    const told = await world.slack.waitForEphemeral("U0ALICE", ({ text }) => text.includes("key share"));
+    const warning = await world.slack.waitForEphemeral("U0ALICE", ({ text }) => text.includes("key share"));
     await until(() => world.runs.asked.length > 0);
-    expect(told.threadTs).toBe(threadTs);
+    expect(warning.threadTs).toBe(threadTs);
     expect(world.runs.asked).toMatchObject([{ type: "note", runId: "R1" }]);
     expect(refused).toEqual(["secret"]);
     expect(world.slack.ephemerals("U0BOB")).toEqual([]);
@@ -61,8 +61,8 @@ describe("a secret that a person pastes into a run's thread", () => {
     await world.restart({ config: { ...world.options.config, deletionToken: new Secret(USER_TOKEN) } });
     const threadTs = await openRun(world);
     const ts = await world.slack.as("U0ALICE").say(SHARE, { threadTs });
-    const told = await world.slack.waitForEphemeral("U0ALICE", ({ text }) => text.includes("key share"));
-    await world.slack.as("U0ALICE").click(told.ts, ACTIONS.deleteMessage);
+    const warning = await world.slack.waitForEphemeral("U0ALICE", ({ text }) => text.includes("key share"));
+    await world.slack.as("U0ALICE").click(warning.ts, ACTIONS.deleteMessage);
     await until(() => world.slack.deleted().length > 0);
     expect(world.slack.deleted()).toMatchObject([{ ts }]);
     await world.slack.waitForEphemeral("U0ALICE", ({ text }) => text.includes("is deleted"));

@@ -108,7 +108,7 @@ describe("reading people's messages", () => {
     ]);
   });
 
-  it("tells the author in words when the store is away", async () => {
+  it("warns the author with text only when the store is unavailable", async () => {
     const bot = fakeBot({ outgoing: { deleteAsUser: async () => {} } });
     const { privateMessages, messages } = bot;
     messages.failPuts = 1;
@@ -144,7 +144,7 @@ describe("the timeline of the run whose thread it is", () => {
     expect(runs.asked).toMatchObject([{ runId: "R1", text: NOTE }]);
   });
 
-  it("says that the author could not be told, when nothing reached them", async () => {
+  it("says that the author could not be warned, when nothing reached them", async () => {
     const broken = async () => await Promise.reject(new Error("away"));
     const bot = fakeBot({ outgoing: { whisper: broken, direct: broken } });
     const { runs, messages } = bot;

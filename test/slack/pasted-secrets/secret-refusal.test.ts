@@ -16,7 +16,7 @@ const samples = [
   "-otp=Canary0Made0Up0Password00000",
 ];
 
-describe("what people are told about a secret", () => {
+describe("the warning about a secret", () => {
   it.each(samples)("names the way to make it worthless (%#)", (text) => {
     const kind = findSecret(text) ?? "";
     expect(rotation(kind)).not.toBe(rotation("something nobody heard of"));

@@ -6,7 +6,7 @@ import { mostWithin, openPress } from "./press.ts";
 
 const SEVERITIES = ["info", "warning", "critical", undefined] as const;
 
-/** Five hundred groups of mixed severity, told in no order of it. */
+/** Five hundred groups of mixed severity, not sorted by it. */
 function storm(): readonly AlertGroup[] {
   return Array.from({ length: 500 }, (_each, index) => {
     const severity = SEVERITIES[index % SEVERITIES.length];

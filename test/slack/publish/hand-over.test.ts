@@ -92,7 +92,7 @@ describe("two replicas", () => {
     await using world = await openPress();
     world.runs.append("R1", started("R1"));
     await world.idle();
-    // A store that tells nobody: the change is found when the outbox is read.
+    // A store that sends no notifications: the change is found when the outbox is read.
     const silent = world.another({
       runs: { ...world.runs, subscribe: () => () => {} },
       outbox: { ...world.outbox, watch: () => () => {} },

@@ -42,7 +42,7 @@ describe("the ledger", () => {
     expect(messages.all.has("run:R1/card")).toBe(true);
   });
 
-  it("tells a message that was given up, and older ones, from the one in its place, also while that is posted", async () => {
+  it("distinguishes a message that was given up, and older ones, from its replacement, also while that is posted", async () => {
     const { ledger, messages } = openLedger();
     const old = { ...message("run:R1/card"), ts: "1000.000005" };
     await ledger.remember(old);

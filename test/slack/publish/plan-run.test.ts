@@ -6,7 +6,7 @@ import { buttonsOf, byKey, textOf } from "../world.ts";
 import { openPress } from "./press.ts";
 
 describe("a run in slack", () => {
-  it("is one card in the channel, and its thread tells what happened, in order", async () => {
+  it("is one card in the channel, and its thread shows what happened, in order", async () => {
     await using world = await openPress();
     world.runs.append("R1", started("R1"), ...checked(), ...gateOpened());
     await world.idle();

@@ -109,7 +109,7 @@ function replicas(
 }
 
 async function live(world: Press, moves: readonly Move[], both: ReturnType<typeof replicas>): Promise<void> {
-  const told = [0, 0, 0, 0];
+  const progress = [0, 0, 0, 0];
   for (const each of moves) {
     both.bury();
     if (each.type === "pass") await world.time.pass(each.ms);
@@ -122,14 +122,14 @@ async function live(world: Press, moves: readonly Move[], both: ReturnType<typeo
     if (each.type === "change") {
       const id = `R${each.run}`;
       const at = world.time.clock.now();
-      const next = SCRIPT[told[each.run] ?? 0];
+      const next = SCRIPT[progress[each.run] ?? 0];
       // An alert is stored before a run answers it.
       if (ANSWERS_ALERT.has(id) && !world.alerts.all.has(GROUP_KEY)) await world.alert(alertGroup());
-      const isOpen = (told[each.run] ?? 0) > 0 && next !== undefined;
+      const isOpen = (progress[each.run] ?? 0) > 0 && next !== undefined;
       if (each.note && isOpen) world.runs.append(id, { type: "Said", at, text: `${id} at ${at}`, by: undefined });
       else if (next !== undefined) {
         world.runs.append(id, ...next(id));
-        told[each.run] = (told[each.run] ?? 0) + 1;
+        progress[each.run] = (progress[each.run] ?? 0) + 1;
       }
     }
     if (each.type === "alert") {

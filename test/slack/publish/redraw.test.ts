@@ -1,14 +1,14 @@
 import { expect, it } from "@jest/globals";
-import type { ToldCluster } from "../../../src/diagnosis/told-cluster.ts";
+import type { ClusterStatusView } from "../../../src/diagnosis/status-view.ts";
 import { textOf as drawn } from "../draw/draw.ts";
 import { attempted, manualBegun, started, T0 } from "../timeline.ts";
-import { SEALED } from "../told.ts";
+import { SEALED } from "../status-views.ts";
 import { textOf } from "../world.ts";
 import { openPress } from "./press.ts";
 
 it("redraws the card when the cluster changes without an event of the run, and only then", async () => {
   await using world = await openPress({ still: true });
-  let condition: ToldCluster["condition"] = "Healthy";
+  let condition: ClusterStatusView["condition"] = "Healthy";
   world.publisher = world.another({
     insight: { cluster: async () => ({ ...SEALED, condition, at: world.time.clock.now() }) },
   });

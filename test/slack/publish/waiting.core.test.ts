@@ -30,12 +30,12 @@ describe("a gate that nobody answers", () => {
     await world.time.pass(11 * MINUTE);
     await world.idle();
     expect(world.slack.messages().filter(REMINDER)).toHaveLength(1);
-    const [told, ...others] = world.slack.messages().filter(ESCALATION);
+    const [escalation, ...others] = world.slack.messages().filter(ESCALATION);
     expect(others).toEqual([]);
-    expect(told?.channel).toBe(ELSEWHERE.id);
-    expect(told?.threadTs).toBeUndefined();
+    expect(escalation?.channel).toBe(ELSEWHERE.id);
+    expect(escalation?.threadTs).toBeUndefined();
     const question = world.slack.messages().find(byKey(GATE));
-    expect(JSON.stringify(told?.blocks)).toContain(`/archives/${HERE.id}/p${question?.ts.replace(".", "")}`);
+    expect(JSON.stringify(escalation?.blocks)).toContain(`/archives/${HERE.id}/p${question?.ts.replace(".", "")}`);
   });
 
   it("is not asked again once it is closed", async () => {

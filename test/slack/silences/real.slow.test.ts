@@ -31,7 +31,7 @@ async function submit(person: PersonName, values: Readonly<Record<string, string
   return await as(person).submit(id, values);
 }
 
-async function told(person: PersonName, text: string) {
+async function waitForReply(person: PersonName, text: string) {
   return await world.slack.waitForEphemeral(PEOPLE[person], (each) => textOf(each).includes(text), PATIENCE_MS);
 }
 
@@ -80,7 +80,7 @@ describeWith(["alertmanager", "amtool"], "a silence from Slack in a real Alertma
     expect(textOf(await inChannel("*alice* silenced"))).toContain("also silences the pager");
 
     await as("dave").click(card.ts, ACTIONS.removeSilence);
-    await told("dave", "dave may not remove a silence; the role responder is needed");
+    await waitForReply("dave", "dave may not remove a silence; the role responder is needed");
     expect(await silencesOf("alertname=VaultNodeSealed")).toHaveLength(1);
 
     await as("bob").click(card.ts, ACTIONS.removeSilence);
@@ -136,9 +136,9 @@ describeWith(["alertmanager", "amtool"], "a silence from Slack in a real Alertma
     expect(made?.matchers).toEqual([equal("vault_cluster", "prod"), equal("vault_node", "vault-0")]);
 
     await as("dave").slash(COMMAND, "silence");
-    expect(buttonsOf(await told("dave", "kernel update"))).toEqual([]);
+    expect(buttonsOf(await waitForReply("dave", "kernel update"))).toEqual([]);
     await as("carol").slash(COMMAND, "silence");
-    const list = await told("carol", "kernel update");
+    const list = await waitForReply("carol", "kernel update");
     expect(textOf(list)).toMatch(/by \*erin\*.*by \*frank\*.*VaultBackup.*Reason: planned/u);
     expect(textOf(list)).not.toContain("Kafka");
     await as("carol").click(list.ts, ACTIONS.removeSilence, made?.id);
@@ -158,10 +158,11 @@ describeWith(["alertmanager", "amtool"], "a silence from Slack in a real Alertma
     await world.alertmanager.stop();
     await as("carol").slash(COMMAND, "silence prod");
     const outcome = await submit("carol", { [BLOCKS.reason]: "upgrade" });
-    const said = outcome.outcome === "errors" ? JSON.stringify(outcome) : textOf(await told("carol", "Nothing was"));
+    const said =
+      outcome.outcome === "errors" ? JSON.stringify(outcome) : textOf(await waitForReply("carol", "Nothing was"));
     expect(said).toMatch(/Nothing was silenced: cannot list the silences in Alertmanager .*connection refused/u);
     await as("alice").slash(COMMAND, "silence");
-    await told("alice", "It is not known what is silenced");
+    await waitForReply("alice", "It is not known what is silenced");
     await world.card("VaultFollowerLagging", "Alertmanager does not answer");
   });
 });

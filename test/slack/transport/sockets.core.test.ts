@@ -119,7 +119,7 @@ describe("the connections of socket mode", () => {
     for (let round = 0; round < 10; round++) {
       const [oldest] = line.server.open();
       oldest?.send(JSON.stringify({ type: "disconnect", reason: "refresh_requested" }));
-      // Slack uses no connection any more that it has told to go.
+      // Slack stops using a connection once it has sent it a disconnect.
       const [, other] = line.server.open();
       const renewed = line.server.openings();
       do {

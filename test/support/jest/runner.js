@@ -20,12 +20,12 @@ export default class Runner extends TestRunner {
     this.on("test-file-start", ([{ path }]) => this.#running.set(path, Date.now()));
     for (const end of ["test-file-success", "test-file-failure"])
       this.on(end, ([{ path }]) => this.#running.delete(path));
-    const tellAndExit = () => {
+    const reportAndExit = () => {
       const files = [...this.#running.keys()].map((path) => relative(process.cwd(), path));
       process.stderr.write(`\nended from outside while these test files were running: ${files.join(", ")}\n`);
       process.exit(143);
     };
-    process.once("SIGTERM", tellAndExit);
+    process.once("SIGTERM", reportAndExit);
     const config = this._globalConfig;
     const run = allTests[0]?.context.config.testEnvironmentOptions ?? {};
     const tests = run.resume ? this.#withoutPassed(allTests, run) : allTests;
@@ -38,7 +38,7 @@ export default class Runner extends TestRunner {
         await super.runTests(group, watcher, options);
       }
     } finally {
-      process.off("SIGTERM", tellAndExit);
+      process.off("SIGTERM", reportAndExit);
     }
   }
 

@@ -13,7 +13,7 @@ type ContainerParts = {
   readonly binary: string | undefined;
   readonly client: ApiClient;
   readonly isHeld: () => boolean;
-  readonly tell: (happening: Happening) => void;
+  readonly report: (happening: Happening) => void;
 };
 
 /** One process of a container. Its log is that of the node from `logFrom` to `exit.logTo`. */
@@ -72,7 +72,7 @@ export function startContainer(parts: ContainerParts): Container {
 }
 
 async function keepRunning(running: Running): Promise<void> {
-  const { state, stopping, spec, tell } = running;
+  const { state, stopping, spec, report } = running;
   let backOffMs = BACK_OFF_MS.first;
   while (!stopping.aborted) {
     const obstacle = obstacleOf(running);
@@ -80,10 +80,10 @@ async function keepRunning(running: Running): Promise<void> {
       await runOnce(running);
       if (stopping.aborted) return;
       state.waiting = "CrashLoopBackOff";
-      tell({ type: "Warning", reason: "BackOff", message: `Back-off restarting failed container ${spec.name}` });
+      report({ type: "Warning", reason: "BackOff", message: `Back-off restarting failed container ${spec.name}` });
     } else if (state.attempts.length === 0) {
       state.waiting = obstacle.waiting;
-      tell({ type: "Warning", reason: obstacle.reason, message: obstacle.message });
+      report({ type: "Warning", reason: obstacle.reason, message: obstacle.message });
     }
     if (state.health?.sealed === false) backOffMs = BACK_OFF_MS.first;
     state.health = undefined;
@@ -104,7 +104,7 @@ function obstacleOf({ binary, spec, isHeld }: Running) {
 }
 
 async function runOnce(running: Running): Promise<void> {
-  const { node, binary = "", spec, state, stopping, tell } = running;
+  const { node, binary = "", spec, state, stopping, report } = running;
   const written = (await node.log()).length;
   if (stopping.aborted) return;
   const logFrom = node.pid === undefined ? written : (state.attempts.at(-1)?.exit?.logTo ?? 0);
@@ -114,7 +114,7 @@ async function runOnce(running: Running): Promise<void> {
   await nextTurn();
   const attempt: Attempt = { startedAt: new Date(), logFrom };
   state.attempts.push(attempt);
-  tell({ type: "Normal", reason: "Started", message: `Started container ${spec.name}` });
+  report({ type: "Normal", reason: "Started", message: `Started container ${spec.name}` });
   const exited = new AbortController();
   const probing = probe(running, attempt, exited.signal);
   const how = await node.ended();
@@ -125,7 +125,7 @@ async function runOnce(running: Running): Promise<void> {
 }
 
 async function probe(running: Running, { startedAt }: Attempt, exited: AbortSignal): Promise<void> {
-  const { node, spec, state, client, tell } = running;
+  const { node, spec, state, client, report } = running;
   const fatalFrom = startedAt.getTime() + (spec.livenessProbe?.initialDelaySeconds ?? 0) * 1000;
   for (let failures = 0; !exited.aborted; await pause(PROBE_EVERY_MS, exited)) {
     const health = await readHealth(client, node).catch(() => undefined);
@@ -137,9 +137,9 @@ async function probe(running: Running, { startedAt }: Attempt, exited: AbortSign
     state.isReady = false;
     const why = health === undefined ? "no answer" : "the server is sealed";
     if (failures === FAILURE_THRESHOLD)
-      tell({ type: "Warning", reason: "Unhealthy", message: `Readiness probe failed: ${why}` });
+      report({ type: "Warning", reason: "Unhealthy", message: `Readiness probe failed: ${why}` });
     if (spec.livenessProbe === undefined || Date.now() < fatalFrom) continue;
-    tell({
+    report({
       type: "Normal",
       reason: "Killing",
       message: `Container ${spec.name} failed liveness probe, will be restarted`,

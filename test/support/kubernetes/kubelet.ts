@@ -86,7 +86,7 @@ async function admit(parts: KubeletParts, pod: Pod, faults: Faults): Promise<Adm
     client,
     binary: images[spec.image ?? ""],
     isHeld: () => faults.held !== "no",
-    tell: (happening) => tell(parts, pod, happening),
+    report: (happening) => recordEvent(parts, pod, happening),
   });
   const admitted = { uid: pod.metadata.uid, ip, container, isStopped: false };
   void container.stopped.then(() => (admitted.isStopped = true));
@@ -100,7 +100,7 @@ async function terminate(parts: KubeletParts, pod: Pod, admitted: Admitted | und
     return;
   }
   if (admitted.grace === undefined)
-    tell(parts, pod, {
+    recordEvent(parts, pod, {
       type: "Normal",
       reason: "Killing",
       message: `Stopping container ${pod.spec.containers[0]?.name}`,
@@ -126,7 +126,7 @@ async function report(parts: KubeletParts, pod: Pod, admitted: Admitted): Promis
   admitted.reported = text;
 }
 
-/** What the node controller does for a host that has stopped reporting. The container's state stays as last told. */
+/** What the node controller does for a host that has stopped reporting. The container's state stays as last reported. */
 async function markNotReady(parts: KubeletParts, { metadata, status }: Pod): Promise<void> {
   const conditions = status?.conditions?.map(({ type, status: was }) => ({
     type,
@@ -135,6 +135,6 @@ async function markNotReady(parts: KubeletParts, { metadata, status }: Pod): Pro
   await parts.api.admin("PATCH", pathOf(parts, "pods", metadata.name, "status"), { status: { conditions } });
 }
 
-function tell({ events }: KubeletParts, { metadata }: Pod, happening: Happening): void {
+function recordEvent({ events }: KubeletParts, { metadata }: Pod, happening: Happening): void {
   events.record({ kind: "Pod", name: metadata.name, uid: metadata.uid }, happening);
 }

@@ -91,6 +91,6 @@ export const ordinalOf = ({ metadata }: Pod | Claim): number => Number(metadata.
 
 /** Whether a status has all of these values already. The API server leaves a zero out. */
 export function says(status: object | undefined, wanted: Readonly<Record<string, string | number>>): boolean {
-  const told = new Map<string, unknown>(Object.entries(status ?? {}));
-  return Object.entries(wanted).every(([key, value]) => (told.get(key) ?? 0) === value);
+  const reported = new Map<string, unknown>(Object.entries(status ?? {}));
+  return Object.entries(wanted).every(([key, value]) => (reported.get(key) ?? 0) === value);
 }

@@ -116,7 +116,7 @@ async function imageOf({ nodes: [node], product }: OpenBaoCluster, client: ApiCl
   return { image: `${REPOSITORIES[product]}:${version}`, binary: await readlink(`/proc/${node.pid}/exe`) };
 }
 
-/** Every server has been probed, and every status tells of it. */
+/** Every server has been probed, and every status reports it. */
 function isSettled({ set, pods, budget }: Snapshot, replicas: number): true | undefined {
   const probed = pods.filter(({ metadata }) =>
     Object.keys(metadata.labels ?? {}).some((key) => key.endsWith("-sealed")),

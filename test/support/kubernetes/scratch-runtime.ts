@@ -41,7 +41,7 @@ function exec(socket: WebSocket, query: URLSearchParams): void {
   });
 }
 
-/** containerd tells of a closed connection a second late, or at the next write. This is longer, for slow machines. */
+/** containerd reports a closed connection a second late, or at the next write. This is longer, for slow machines. */
 const LINGER_MS = 5000;
 
 function forward(socket: WebSocket, query: URLSearchParams): void {

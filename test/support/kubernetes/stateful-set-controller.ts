@@ -92,7 +92,7 @@ async function createPod(round: Round, ordinal: number): Promise<void> {
       volumes,
     },
   });
-  tell(round, "SuccessfulCreate", `create Pod ${name} in StatefulSet ${round.name} successful`);
+  recordEvent(round, "SuccessfulCreate", `create Pod ${name} in StatefulSet ${round.name} successful`);
 }
 
 /** Gives the pod's volumes; undefined while one of its claims is being deleted. */
@@ -135,14 +135,14 @@ async function deletePod(round: Round, pod: Pod): Promise<void> {
   if (isTerminating(pod)) return;
   const { name, uid } = pod.metadata;
   await round.api.admin("DELETE", pathOf(round, "pods", name), { preconditions: { uid } });
-  tell(round, "SuccessfulDelete", `delete Pod ${name} in StatefulSet ${round.name} successful`);
+  recordEvent(round, "SuccessfulDelete", `delete Pod ${name} in StatefulSet ${round.name} successful`);
 }
 
 function highestFirst(pods: readonly Pod[]): readonly Pod[] {
   return pods.toSorted((left, right) => ordinalOf(right) - ordinalOf(left));
 }
 
-function tell({ events, set }: Round, reason: string, message: string): void {
+function recordEvent({ events, set }: Round, reason: string, message: string): void {
   events.record(
     { kind: "StatefulSet", name: set.metadata.name, uid: set.metadata.uid },
     { type: "Normal", reason, message },

@@ -47,7 +47,7 @@ describe("the page of checks and actions", () => {
     ]);
   });
 
-  it("tells of each input its type, its limits or choices, and whether it may be left out", () => {
+  it("documents each input's type, its limits or choices, and whether it may be left out", () => {
     expect(actionsPage([disks], []).split("\n")).toEqual(
       expect.arrayContaining([
         "| `node` | string | **required** | Which machine. |",

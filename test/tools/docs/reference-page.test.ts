@@ -36,7 +36,7 @@ describe("the runbook reference", () => {
     expect(lines.filter((line) => line.endsWith("|  |"))).toEqual([]);
   });
 
-  it("tells a key's type as an author writes it, and its default", () => {
+  it("shows a key's type as an author writes it, and its default", () => {
     expect(page).toContain("| `timeout` | duration, at least 1s | `10m` |");
     expect(page).toContain("| `until` | expression | **required** |");
     expect(page).toContain("| `otherwise.say` | [text](#texts) | **required** |");

@@ -34,7 +34,7 @@ describe("runbookJsonSchema", () => {
     expect(schema.required).toEqual(["id", "title", "meaning", "impact", "verify", "escalate", "inputs", "steps"]);
   });
 
-  it("has one form for each kind of step, told by its key", () => {
+  it("has one form for each kind of step, identified by its key", () => {
     expect(kinds.map(({ title }) => title)).toEqual([...STEP_KINDS, "steps", "use", "point"]);
     for (const { title, required, additionalProperties } of kinds) {
       expect(required).toContain(title);
@@ -55,7 +55,7 @@ describe("runbookJsonSchema", () => {
     });
   });
 
-  it("has one form for each type of input, told by its type", () => {
+  it("has one form for each type of input, identified by its type", () => {
     const inputs = schema.properties?.["inputs"]?.additionalProperties as Schema;
     expect(inputs.oneOf?.map(({ properties }) => properties?.["type"])).toMatchObject(
       ["cluster", "node", "string", "enum", "int", "duration", "bool"].map((type) => ({ const: type })),

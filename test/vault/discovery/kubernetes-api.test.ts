@@ -56,16 +56,16 @@ function stream(...lines: unknown[]): Handler {
   };
 }
 
-/** Watches from version 5 and gives what was told and how it ended. */
+/** Watches from version 5 and gives what was reported and how it ended. */
 async function watch(handle: Handler) {
   await using opened = await open(handle);
-  const told: (PodChange | "connected")[] = [];
+  const reported: (PodChange | "connected")[] = [];
   const listener = {
-    connected: () => void told.push("connected"),
-    changed: (change: PodChange) => void told.push(change),
+    connected: () => void reported.push("connected"),
+    changed: (change: PodChange) => void reported.push(change),
   };
   const end = await opened.api.watch("5", listener, never).catch((error: unknown) => error);
-  return { told, end, received: opened.server.received };
+  return { told: reported, end, received: opened.server.received };
 }
 
 describe("a list of pods", () => {
@@ -122,8 +122,12 @@ describe("a list of pods", () => {
 });
 
 describe("a watch of pods", () => {
-  it("tells of pods that are there, that are gone and of bookmarks, and asks for these", async () => {
-    const { told, end, received } = await watch((response) => {
+  it("reports existing pods, deleted pods and bookmarks, and requests bookmarks", async () => {
+    const {
+      told: reported,
+      end,
+      received,
+    } = await watch((response) => {
       stream(
         { type: "ADDED", object: podObject("vault-0", "6") },
         { type: "MODIFIED", object: podObject("vault-0", "7", { podIP: "10.0.0.8" }) },
@@ -133,7 +137,7 @@ describe("a watch of pods", () => {
       response.end();
     });
 
-    expect(told).toEqual([
+    expect(reported).toEqual([
       "connected",
       { kind: "there", pod: { name: "vault-0", ip: "10.0.0.7" }, version: "6" },
       { kind: "there", pod: { name: "vault-0", ip: "10.0.0.8" }, version: "7" },
@@ -160,18 +164,18 @@ describe("a watch of pods", () => {
       );
       answer(response);
     });
-    const told: PodChange[] = [];
+    const reported: PodChange[] = [];
     const listener = {
       connected: () => void answered.then((response) => response.socket?.resetAndDestroy()),
-      changed: (change: PodChange) => void told.push(change),
+      changed: (change: PodChange) => void reported.push(change),
     };
 
     expect(await opened.api.watch("5", listener, never)).toBe("ended");
-    expect(told.filter(({ kind }) => kind !== "there")).toEqual([]);
+    expect(reported.filter(({ kind }) => kind !== "there")).toEqual([]);
   });
 
   it("leaves out lines that it does not understand", async () => {
-    const { told } = await watch((response, request) => {
+    const { told: reported } = await watch((response, request) => {
       stream(
         "<html>\n",
         { type: "ADDED", object: { metadata: { name: 7, resourceVersion: "6" } } },
@@ -181,7 +185,7 @@ describe("a watch of pods", () => {
       response.end();
     });
 
-    expect(told).toEqual(["connected", { kind: "there", pod: { name: "vault-0", ip: undefined }, version: "7" }]);
+    expect(reported).toEqual(["connected", { kind: "there", pod: { name: "vault-0", ip: undefined }, version: "7" }]);
   });
 
   it.each([
@@ -201,13 +205,13 @@ describe("a watch of pods", () => {
       reason: "unreachable",
     },
   ])("fails by $name", async ({ handle, reason }) => {
-    const { end, told } = await watch(handle);
+    const { end, told: reported } = await watch(handle);
 
     expect(end).toMatchObject({
       reason,
       message: expect.stringMatching(/^cannot watch the pods of namespace vault at the Kubernetes API: /u),
     });
-    expect(told.filter((change) => change !== "connected")).toEqual([]);
+    expect(reported.filter((change) => change !== "connected")).toEqual([]);
   });
 
   it("ends with its signal, and takes the connection with it", async () => {

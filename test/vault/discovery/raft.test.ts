@@ -12,10 +12,17 @@ const member = (nodeId: string, address: string, voter = true): RaftServer => ({
   leader: false,
 });
 
-type Told = { readonly members?: readonly RaftServer[]; readonly said?: string; readonly pinned?: string | null };
+type ReportedState = {
+  readonly members?: readonly RaftServer[];
+  readonly said?: string;
+  readonly pinned?: string | null;
+};
 
 /** A look at a cluster of which vault-0 is configured and active. */
-async function look({ members = [], said = "id-1", pinned = "id-1" }: Told, change: Partial<RaftQuestion> = {}) {
+async function look(
+  { members = [], said = "id-1", pinned = "id-1" }: ReportedState,
+  change: Partial<RaftQuestion> = {},
+) {
   const asked: string[] = [];
   const active = fakeNode("vault-0", {
     health: async () => await Promise.resolve(health({ clusterId: said })),

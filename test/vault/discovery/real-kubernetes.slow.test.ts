@@ -184,7 +184,7 @@ describeWith(["etcd", "kube-apiserver", "openssl", "helm", "kubectl"], "discover
     await deletePod("vault-1");
   });
 
-  it("keeps two releases in one namespace apart by their StatefulSets, and warns where it is not told which", async () => {
+  it("keeps two releases in one namespace apart by their StatefulSets, and warns where none is configured", async () => {
     await createMember("shared", "vault-0", VAULT, "10.2.0.1");
     await createMember(
       "shared",
@@ -197,10 +197,10 @@ describeWith(["etcd", "kube-apiserver", "openssl", "helm", "kubectl"], "discover
 
     using main = await discover(within("shared"), of("vault"), logger);
     using transit = await discover(within("shared"), of("vault-transit"), logger);
-    using untold = await discover(within("shared"), {}, logger);
+    using unscoped = await discover(within("shared"), {}, logger);
     using elsewhere = await discover();
 
-    expect([main, transit, untold, elsewhere].map(namesOf)).toEqual([
+    expect([main, transit, unscoped, elsewhere].map(namesOf)).toEqual([
       "vault-0",
       "vault-transit-0",
       "vault-0 vault-transit-0",
@@ -254,7 +254,7 @@ describeWith(["etcd", "kube-apiserver", "openssl", "helm", "kubectl"], "discover
     await waitForNames(discovery, "bao-0 vault-0");
   });
 
-  it("is told how far it has heard when only others' pods changed, and that it expired when that is too long ago", async () => {
+  it("gets a bookmark when only other pods changed, and expires when its version is too old", async () => {
     const opened = await openKubernetesApi({
       namespace: "vault",
       labelSelector: "component=server",
@@ -264,18 +264,18 @@ describeWith(["etcd", "kube-apiserver", "openssl", "helm", "kubectl"], "discover
       watchSeconds: 5,
     });
     const { signal } = new AbortController();
-    const told: PodChange[] = [];
+    const reported: PodChange[] = [];
     const created = Promise.withResolvers<void>();
     const listener = {
       connected: () => created.resolve(createPod("other", { namespace: "monitoring", labels: VAULT })),
-      changed: (change: PodChange) => void told.push(change),
+      changed: (change: PodChange) => void reported.push(change),
     };
     const { version } = await opened.list(signal);
 
     expect(await opened.watch(version, listener, signal)).toBe("ended");
     await created.promise;
-    expect(new Set(told.map(({ kind }) => kind))).toEqual(new Set(["bookmark"]));
-    expect(Number(told[0]?.version)).toBeGreaterThan(Number(version));
+    expect(new Set(reported.map(({ kind }) => kind))).toEqual(new Set(["bookmark"]));
+    expect(Number(reported[0]?.version)).toBeGreaterThan(Number(version));
     expect(await opened.watch("1", { ...listener, connected: () => {} }, signal)).toBe("expired");
   });
 

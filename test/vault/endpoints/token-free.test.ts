@@ -81,7 +81,7 @@ describe("sys/leader", () => {
     { name: "a node that was never active", activeTime: "0001-01-01T00:00:00Z", told: undefined },
     { name: "a node that leaves it out", activeTime: undefined, told: undefined },
     { name: "a node that says what is no time", activeTime: "yesterday", told: undefined },
-  ])("tells since when the node leads: $name", async ({ activeTime, told }) => {
+  ])("reports since when the node leads: $name", async ({ activeTime, told }) => {
     const body = { ha_enabled: true, is_self: told !== undefined, active_time: activeTime };
 
     expect(await answered(readSysLeader, 200, body)).toMatchObject({ activeTime: told, leaderAddress: "" });

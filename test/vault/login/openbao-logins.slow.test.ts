@@ -180,7 +180,7 @@ describeWith(["openbao", "openssl"], "logging in to a real OpenBao", () => {
     expect(cluster.authStats?.()).toMatchObject({ logins: 1 });
   });
 
-  it("by AppRole without Vault's default policy: a missing line is still told from a revoked token", async () => {
+  it("by AppRole without Vault's default policy: a missing line is still distinguished from a revoked token", async () => {
     const cluster = open(await appRole("bare", { token_ttl: "1h", token_no_default_policy: true }));
     const active = await cluster.activeNode();
     await expect(active.autopilotState()).rejects.toMatchObject({ reason: "denied" });

@@ -123,7 +123,7 @@ describe("the node of a login", () => {
     world.server.thaw("vault-2");
   });
 
-  it("is never another cluster's: it would be told our secret", async () => {
+  it("is never another cluster's: it would receive our secret", async () => {
     await using world = await startWorld(methods[0], undefined, { clusterId: "11111111-2222-3333-4444-555555555555" });
     await expect(world.cluster.nodes[0]?.raftConfiguration()).rejects.toMatchObject({
       reason: "unreachable",

@@ -21,7 +21,7 @@ export type Lie = (
 /** RecordingProxy stands before one node, keeps everything that is said, and can lie. */
 export type RecordingProxy = AsyncDisposable & { readonly address: string };
 
-/** What a proxy tells its test, and is told by it. */
+/** The state that a proxy shares with its test. */
 export type ProxyWorld = { readonly exchanges: Exchange[]; lie: Lie };
 
 /** Starts a proxy to an HTTP address on a free loopback port. */
@@ -29,19 +29,19 @@ export async function startRecordingProxy(node: string, target: string, world: P
   const server = createServer((incoming, outgoing) => {
     const path = (incoming.url ?? "").replace("/v1/", "");
     const lie = world.lie(incoming.method ?? "", path);
-    const tell = (statusCode: number, answer: string): void => {
+    const respond = (statusCode: number, answer: string): void => {
       const token = incoming.headers["x-vault-token"];
       const { method = "" } = incoming;
       world.exchanges.push({ node, method, path, token: token?.toString(), statusCode, answer });
     };
     if (lie === undefined) {
-      forward(target, incoming, outgoing, tell);
+      forward(target, incoming, outgoing, respond);
       return;
     }
     incoming.resume();
     const body = lie.body === undefined ? "" : JSON.stringify(lie.body);
     outgoing.writeHead(lie.statusCode, { "content-type": "application/json" }).end(body);
-    tell(lie.statusCode, body);
+    respond(lie.statusCode, body);
   });
   server.listen(0, "127.0.0.1");
   await once(server, "listening");
@@ -59,7 +59,7 @@ function forward(
   target: string,
   incoming: IncomingMessage,
   outgoing: ServerResponse,
-  tell: (statusCode: number, answer: string) => void,
+  respond: (statusCode: number, answer: string) => void,
 ): void {
   const options = { method: incoming.method, headers: incoming.headers, agent: false as const };
   const onward = request(target + (incoming.url ?? ""), options, (answer) => {
@@ -67,7 +67,7 @@ function forward(
     answer.on("data", (chunk: Buffer) => chunks.push(chunk));
     answer.on("end", () => {
       const body = Buffer.concat(chunks);
-      tell(answer.statusCode ?? 0, body.toString("utf8"));
+      respond(answer.statusCode ?? 0, body.toString("utf8"));
       outgoing.writeHead(answer.statusCode ?? 502, answer.headers).end(body);
     });
     answer.on("error", () => outgoing.destroy());

@@ -21,7 +21,7 @@ describe("createCompareHash", () => {
     expect(turns).toBeGreaterThan(1000);
   });
 
-  it("tells right from wrong, one after the other", async () => {
+  it("distinguishes right from wrong passwords, one after the other", async () => {
     const compare = createCompareHash();
 
     expect([await compare(PASSWORD, HASH), await compare("other", HASH), await compare(PASSWORD, HASH)]).toEqual([

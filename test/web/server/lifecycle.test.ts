@@ -26,7 +26,7 @@ describe("GET /-/healthy and /-/ready", () => {
     expect(await ask(`${url}/-/healthy`)).toEqual([200, "healthy\n"]);
   });
 
-  it("is ready when it is told so", async () => {
+  it("is ready when the readiness check says so", async () => {
     expect(await ask(`${await start({})}/-/ready`)).toEqual([200, "ready\n"]);
   });
 
@@ -74,7 +74,7 @@ describe("/-/reload", () => {
     { name: "an old browser with another site's page", headers: { Origin: "https://evil.example" }, status: 403 },
     { name: "a page without an address", headers: { Origin: "null" }, status: 403 },
     { name: "a person who typed it", headers: { "Sec-Fetch-Site": "none" }, status: 200 },
-  ])("tells $name by what its browser sends: $status", async ({ headers, status }) => {
+  ])("recognises $name by what its browser sends: $status", async ({ headers, status }) => {
     const url = await start({});
 
     expect((await ask(`${url}/-/reload`, { method: "POST", headers }))[0]).toBe(status);

@@ -20,7 +20,7 @@ function probesOf(url: string, target: Partial<ProbeTarget> = {}) {
 }
 
 describe("an HTTP probe", () => {
-  it.each([200, 204, 404, 500, 503])("tells that the server answers %d, and how long it took", async (code) => {
+  it.each([200, 204, 404, 500, 503])("reports that the server returns %d, and how long it took", async (code) => {
     await using server = await startRawServer((response) => void response.writeHead(code).end());
     expect(await probesOf(`${server.address}/health?quick=1`).probe("website", { signal: NEVER })).toEqual({
       reached: true,
@@ -66,7 +66,7 @@ describe("an HTTP probe", () => {
     { fault: "accepts the connection and says nothing", failure: "no answer within 300ms" },
     { fault: "resets the connection", failure: "the connection broke" },
     { fault: "speaks no HTTP", failure: "it does not answer in HTTP" },
-  ])("tells as its result that the server $fault", async ({ fault, failure }) => {
+  ])("reports as its result that the server $fault", async ({ fault, failure }) => {
     const { start } = faults.find(({ name }) => name === fault) as (typeof faults)[number];
     await using server = await start();
     const timeout = failure.startsWith("no answer") ? SHORT_MS : LONG_MS;
@@ -78,7 +78,7 @@ describe("an HTTP probe", () => {
     });
   });
 
-  it("tells as its result that nothing listens, and that the authority's file is not there", async () => {
+  it("reports as its result that nothing listens, and that the CA file is missing", async () => {
     const server = await startListener();
     await server[Symbol.asyncDispose]();
     const gone = await probesOf(server.address).probe("website", { signal: NEVER });

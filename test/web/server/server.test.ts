@@ -116,7 +116,7 @@ describe("a router that throws", () => {
 });
 
 describe("listening", () => {
-  it("takes a free port for port 0 and tells the real one", async () => {
+  it("takes a free port for port 0 and reports the real one", async () => {
     const { address } = await start();
     expect(address).toMatch(/^http:\/\/127\.0\.0\.1:[1-9]\d*$/u);
   });

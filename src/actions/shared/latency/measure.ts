@@ -49,8 +49,8 @@ export async function measureLatency(context: ActionContext): Promise<Measured> 
   await pause(context, begun + WINDOW_MS - clock.now());
   // Metrics that failed once are not requested again: the failure is the result. The same goes for a follower, which
   // might hang again.
-  const told = others.filter(({ name }) => first.others.has(name));
-  const last = typeof first.page === "string" ? first : await takeReading(context, leader, told);
+  const responding = others.filter(({ name }) => first.others.has(name));
+  const last = typeof first.page === "string" ? first : await takeReading(context, leader, responding);
   const seconds = (last.at - first.at) / 1000;
   const pages = bothOf(first.page, last.page, seconds);
   const paths = typeof mounts === "string" ? [] : mounts.map(({ path }) => path);
@@ -95,7 +95,7 @@ async function takeReading(context: ActionContext, leader: VaultNode, others: re
     tryRead(context, async () => await leader.read(sysHostInfo, nodeRead(context))),
     Promise.all(others.map(async (node) => await tryRead(context, async () => await readPage(context, node)))),
   ]);
-  const told = others.flatMap(({ name }, index) => {
+  const responding = others.flatMap(({ name }, index) => {
     const own = pages[index];
     return own === undefined || typeof own === "string" ? [] : [[name, own] as const];
   });
@@ -103,7 +103,7 @@ async function takeReading(context: ActionContext, leader: VaultNode, others: re
     at: context.clock.now(),
     page,
     host: typeof host === "string" ? undefined : host,
-    others: new Map(told),
+    others: new Map(responding),
   };
 }
 

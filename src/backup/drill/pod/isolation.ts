@@ -60,7 +60,8 @@ const WITNESS_MS = 90_000;
 
 /**
  * The API server stores a policy whether or not a network plugin enforces it. So the copy's Pod calls both ports of the
- * witness at once. Only the policy tells them apart: a failure at the closed one counts if the open one answers.
+ * witness (a second, empty Pod) at once. Only the policy distinguishes them: a failure at the closed one counts if the
+ * open one responds.
  */
 export async function proveIsolation({ namespace, copy, witnessIp, clock, timers, signal }: Proof): Promise<void> {
   const host = isIPv6(witnessIp) ? `[${witnessIp}]` : witnessIp;

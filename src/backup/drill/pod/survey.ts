@@ -52,7 +52,7 @@ export async function surveyNamespace(config: PodDrillConfig, options: Options):
   }
 }
 
-/** Undefined if only a node could tell the image, and none was asked. */
+/** Undefined if the image depends on the nodes, and none was queried. */
 async function findSite(config: PodDrillConfig, options: Options): Promise<Site | undefined> {
   const { restoreDrill, kubernetes } = config;
   const { pod: settings } = restoreDrill;

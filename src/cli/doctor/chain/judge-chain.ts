@@ -12,7 +12,7 @@ export type ChainOptions = {
   /** The clusters that are examined. */
   readonly clusters: readonly string[];
   /** Set if a test alert is wanted. `tell` says what doctor is waiting for. */
-  readonly testAlert?: { readonly tell: (line: string) => void; readonly signal: AbortSignal } | undefined;
+  readonly testAlert?: { readonly report: (line: string) => void; readonly signal: AbortSignal } | undefined;
 };
 
 /** Checks the services between a fault and a person, as far as they are configured. Never throws. */
@@ -38,7 +38,7 @@ export async function judgeChain(config: Config, options: ChainOptions): Promise
   if (testAlert === undefined) return verdicts;
   const isBroken = (rule: string): boolean => verdicts.some((each) => each.rule === rule && each.level === "problem");
   if (isBroken("silences") || isBroken("alertmanager")) {
-    testAlert.tell("the test alert was not sent: fix Alertmanager first");
+    testAlert.report("the test alert was not sent: fix Alertmanager first");
     return verdicts;
   }
   const { sendTestAlert } = await import("./test-alert.ts");

@@ -59,8 +59,8 @@ export async function judgePrometheus(config: Config, { env, clusters }: Options
     if (timeout !== undefined) return [scrape, notChecked("rules and Alertmanagers", timeout)];
     const loaded = "reason" in rules ? judgeUnlisted(rules) : await judgeRules(rules, { isAlerting, isEvaluator });
     // Right after a start, the scrape's finding already says to wait.
-    const isTold = isSettling && scrape.level !== "ok" && sending?.activeAlertmanagers.length === 0;
-    return [scrape, loaded, ...(isAlerting && isEvaluator && !isTold ? [judgeSending(sending, isSettling)] : [])];
+    const isReported = isSettling && scrape.level !== "ok" && sending?.activeAlertmanagers.length === 0;
+    return [scrape, loaded, ...(isAlerting && isEvaluator && !isReported ? [judgeSending(sending, isSettling)] : [])];
   } catch (error) {
     return [failed(error, "check the section prometheus")];
   }

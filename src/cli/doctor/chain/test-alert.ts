@@ -33,7 +33,7 @@ type Options = {
   readonly env: Env;
   readonly clusters: readonly string[];
   readonly hasCard: boolean;
-  readonly tell: (line: string) => void;
+  readonly report: (line: string) => void;
   readonly signal: AbortSignal;
 };
 
@@ -100,18 +100,18 @@ export function findWay(target: Target, base: Labels): Way | Verdict {
 type Trip = Options & Way & { readonly client: AlertmanagerClient; readonly view: ViewStore; readonly hopMs: number };
 
 async function follow(trip: Trip): Promise<Verdict> {
-  const { client, labels, route, hasCard, hopMs, tell } = trip;
+  const { client, labels, route, hasCard, hopMs, report } = trip;
   const [arrivalMs, endMs] = [route.groupWaitMs + route.groupIntervalMs + hopMs, route.groupIntervalMs + hopMs];
   const sentAt = systemClock.now();
   // Alertmanager does not hold back an alert that is older than group_wait.
   const alert = { labels, annotations: ANNOTATIONS, startsAt: sentAt - route.groupWaitMs - 1000 };
   // With an end, it resolves even if doctor is killed.
   await client.post({ ...alert, endsAt: sentAt + arrivalMs + 2 * HOP_MS });
-  tell(`sent the test alert; waiting up to ${formatDuration(arrivalMs)} for it to arrive`);
+  report(`sent the test alert; waiting up to ${formatDuration(arrivalMs)} for it to arrive`);
   const group = await awaitFiring(trip, arrivalMs).catch((error: unknown) => failed(error, "try again"));
   await client.post({ ...alert, endsAt: systemClock.now() });
   if ("level" in group) return group;
-  tell(`it arrived; waiting up to ${formatDuration(endMs)} for it to resolve`);
+  report(`it arrived; waiting up to ${formatDuration(endMs)} for it to resolve`);
   if ((await poll(trip, endMs, async () => ((await findGroup(trip)) === undefined ? true : undefined))) === undefined)
     return problem(
       `it arrived, but did not resolve within ${formatDuration(endMs)}`,

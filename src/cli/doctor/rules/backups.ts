@@ -1,5 +1,10 @@
 import type { BackupListing, BackupReport, Doubt } from "../../../backup/listing.ts";
-import { isDrillOverdue, tellLastDrill, tellUnfinished, tellVerification } from "../../../diagnosis/backup-words.ts";
+import {
+  isDrillOverdue,
+  describeLastDrill,
+  describeUnfinished,
+  describeVerification,
+} from "../../../diagnosis/backup-words.ts";
 import { foundIn } from "../../../diagnosis/facts/backups.ts";
 import { committedIndexOf } from "../../../diagnosis/facts/progress.ts";
 import { brokenBackup, whyBroken } from "../../../diagnosis/problems/broken-backup.ts";
@@ -33,9 +38,9 @@ function judgeDestination({ config, listing }: BackupExam, { at, judgement }: Cl
   const broken = whyBroken(place, at);
   const seen = [
     stale ?? describeFresh(name, listing.value, at),
-    opaque === true ? undefined : tellVerification(listing.value, committedIndexOf(judgement)),
+    opaque === true ? undefined : describeVerification(listing.value, committedIndexOf(judgement)),
     broken,
-    tellUnfinished(listing.value, at),
+    describeUnfinished(listing.value, at),
     stale === undefined ? ignored?.summary : undefined,
   ]
     .filter((part) => part !== undefined)
@@ -65,7 +70,7 @@ function judgeDrills({ config, backups: places, at }: ClusterExam): readonly Ver
   const command = (name: string): string => `\`sealwatch drill restore --from ${name}\``;
   const recorded = places.flatMap(({ config: { name }, lastDrill }) => {
     if (lastDrill === undefined || lastDrill === "never") return [];
-    const seen = `${name}: ${tellLastDrill(lastDrill, at)}`;
+    const seen = `${name}: ${describeLastDrill(lastDrill, at)}`;
     return lastDrill.passed ? ok(seen) : warning(seen, `Remove the cause, then run ${command(name)}.`);
   });
   const every = config.restoreDrill?.every;

@@ -3,13 +3,13 @@ import { viewOf } from "../../../diagnosis/lead.ts";
 import { MAX_CLOCK_SKEW_SECONDS } from "../../../diagnosis/limits.ts";
 import { claimOf, type NodeView } from "../../../diagnosis/picture.ts";
 import { PROBLEMS } from "../../../diagnosis/problems/index.ts";
-import { tellCluster, unknownLines, unknownWorthSaying } from "../../../diagnosis/told-cluster.ts";
+import { buildStatusView, unknownLines, unknownWorthSaying } from "../../../diagnosis/status-view.ts";
 import { sameServer } from "../../../lib/address.ts";
 import { isTimeout } from "../../../lib/failure.ts";
 import { matchRaftMembers } from "../../../lib/raft.ts";
 import { notChecked, ok, problem, splitAdvice, warning, type Verdict } from "../../verdict.ts";
 import { failureOf, valueOf, type ClusterExam, type NodeExam } from "../examine.ts";
-import { tellProblems, type Rule } from "../rule.ts";
+import { reportProblems, type Rule } from "../rule.ts";
 
 /** Every configured node answers. */
 export const reachable: Rule = {
@@ -20,9 +20,9 @@ export const reachable: Rule = {
       const where = config.discovery === undefined ? "nodes" : `discovery (${config.discovery.type})`;
       return [problem("no node is known", `see clusters[].${where} of ${config.name}, and any discovery errors above`)];
     }
-    const told = tellProblems(exam, "reachable");
+    const reported = reportProblems(exam, "reachable");
     return judgement.nodes.flatMap((view) => {
-      const of = told.filter(({ node }) => node === view.name);
+      const of = reported.filter(({ node }) => node === view.name);
       return of.length > 0 ? of : [judgeContact(exam, view)];
     });
   },
@@ -41,9 +41,9 @@ function judgeContact({ nodes }: ClusterExam, view: NodeView): Verdict {
 export const certificate: Rule = {
   name: "certificate",
   judge: (exam) => {
-    const told = tellProblems(exam, "certificate");
+    const reported = reportProblems(exam, "certificate");
     return exam.nodes.flatMap((node) => {
-      const of = told.filter((each) => each.node === node.probe.node.name);
+      const of = reported.filter((each) => each.node === node.probe.node.name);
       const { entry } = exam.judgement.topology;
       const getsNoToken = entry?.kind === "node" && entry.name !== node.probe.node.name;
       return of.length > 0 || getsNoToken ? of : judgeListener(node, exam);
@@ -75,7 +75,7 @@ function judgeListener({ probe: { node, listener } }: NodeExam, { judgement }: C
 export const sealed: Rule = {
   name: "sealed",
   judge: (exam) => {
-    const found = tellProblems(exam, "sealed");
+    const found = reportProblems(exam, "sealed");
     const isAny = exam.judgement.nodes.some(({ word }) => word?.state === "sealed" || word?.state === "uninitialized");
     const isUnknown = exam.judgement.nodes.every(({ word }) => word === undefined);
     return found.length > 0 || isAny || isUnknown ? found : [ok("no node that answers is sealed")];
@@ -86,7 +86,7 @@ export const sealed: Rule = {
 export const identity: Rule = {
   name: "identity",
   judge: (exam) => {
-    const found = tellProblems(exam, "identity");
+    const found = reportProblems(exam, "identity");
     const [said] = exam.judgement.nodes.flatMap(({ word }) => (word === undefined ? [] : (claimOf(word) ?? [])));
     if (found.length > 0 || said === undefined) return found;
     return [ok(exam.config.clusterId === undefined ? `cluster id ${said}` : `cluster id ${said}, as configured`)];
@@ -98,7 +98,7 @@ export const leader: Rule = {
   name: "leader",
   judge: (exam) => {
     const { lead } = exam.judgement;
-    const found = [...tellProblems(exam, "leader"), ...judgeUnlisted(exam)];
+    const found = [...reportProblems(exam, "leader"), ...judgeUnlisted(exam)];
     return found.length > 0 || lead.by !== "itself" ? found : [ok(`${lead.node} is active`)];
   },
 };
@@ -116,7 +116,7 @@ function judgeUnlisted({ judgement: { lead, nodes, topology } }: ClusterExam): r
 export const members: Rule = {
   name: "members",
   judge: (exam) => {
-    const found = [...tellProblems(exam, "members"), ...judgeList(exam)];
+    const found = [...reportProblems(exam, "members"), ...judgeList(exam)];
     const bad = found.filter(({ level }) => level !== "ok");
     return bad.length > 0 ? bad : found;
   },
@@ -157,7 +157,7 @@ function judgeByLeader({ nodes }: ClusterExam): readonly Verdict[] {
 export const clock: Rule = {
   name: "clock",
   judge: (exam) => {
-    const found = tellProblems(exam, "clock");
+    const found = reportProblems(exam, "clock");
     const skews = exam.judgement.nodes.flatMap(({ clockSkewSeconds }) => clockSkewSeconds ?? []);
     if (found.length > 0 || skews.length === 0) return found;
     const least = skews.toSorted((left, right) => Math.abs(left) - Math.abs(right))[0] ?? 0;
@@ -178,11 +178,11 @@ export const version: Rule = {
     const isVault = words.some(({ health }) => health?.hasVaultOnlyKeys === true);
     const fix = `set clusters[].product of ${config.name} to vault`;
     const found = [
-      ...tellProblems(exam, "version"),
+      ...reportProblems(exam, "version"),
       ...(config.product === "openbao" && isVault ? [warning("the nodes answer like HashiCorp Vault", fix)] : []),
     ];
-    const told = words.find((word) => word.version !== "")?.version;
-    return found.length > 0 || told === undefined ? found : [ok(`${product} ${told}`)];
+    const reported = words.find((word) => word.version !== "")?.version;
+    return found.length > 0 || reported === undefined ? found : [ok(`${product} ${reported}`)];
   },
 };
 
@@ -197,7 +197,7 @@ export const problems: Rule = {
   judge: (exam) => {
     const unknown = unknownWorthSaying(exam.judgement).filter(({ name }) => !COVERED.has(name));
     const doubts = unknownLines(unknown).map((line) => warning(...splitAdvice(line, "try again in a moment")));
-    const { firing = [], upgrade, notChecked: skipped = "" } = tellCluster(exam.judgement);
+    const { firing = [], upgrade, notChecked: skipped = "" } = buildStatusView(exam.judgement);
     const alerts = firing.map(({ says, runbook }) =>
       warning(
         `firing: ${says}`,
@@ -205,7 +205,7 @@ export const problems: Rule = {
       ),
     );
     const upgrading = upgrade === undefined ? [] : [warning(upgrade, "finish or abort that run")];
-    const found = [...upgrading, ...tellProblems(exam, "problems"), ...alerts, ...doubts];
+    const found = [...upgrading, ...reportProblems(exam, "problems"), ...alerts, ...doubts];
     return found.length > 0 ? found : [ok(skipped === "" ? "no other problems" : `no other problems; ${skipped}`)];
   },
 };

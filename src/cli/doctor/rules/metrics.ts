@@ -3,7 +3,7 @@ import { formatDuration } from "../../../lib/duration.ts";
 import { isTimeout, type FailureReason } from "../../../lib/failure.ts";
 import { notChecked, ok, splitAdvice, warning, type Verdict } from "../../verdict.ts";
 import { failureOf, USAGE_GAUGES, valueOf, type ClusterExam, type NodeExam } from "../examine.ts";
-import { tellProblems, type Rule } from "../rule.ts";
+import { reportProblems, type Rule } from "../rule.ts";
 
 /** Vault's own metrics are closed to anonymous clients, and readable on standbys if `passthrough` wants them. */
 export const metricsAccess: Rule = {
@@ -76,10 +76,10 @@ export const telemetry: Rule = {
   name: "telemetry",
   judge: (exam) => {
     const pages = exam.nodes.filter((node) => metricsOf(node) !== undefined);
-    const told = tellProblems(exam, "telemetry");
+    const reported = reportProblems(exam, "telemetry");
     const bad = [
-      ...told,
-      ...exam.nodes.flatMap(judgeStanza).filter(({ node }) => told.every((each) => each.node !== node)),
+      ...reported,
+      ...exam.nodes.flatMap(judgeStanza).filter(({ node }) => reported.every((each) => each.node !== node)),
       ...judgeRetention(exam),
       ...pages.flatMap(judgeName),
       ...judgeUsage(exam),

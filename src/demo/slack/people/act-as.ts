@@ -11,7 +11,7 @@ import { act, suggest } from "./use-element.ts";
 export type StandInPerson = {
   /** Types a slash command; by default in the first channel. */
   readonly slash: (command: string, text: string, options?: SlashOptions) => Promise<Delivery>;
-  /** Presses a button in a message or an open modal. `value` tells apart buttons with the same `action_id`. */
+  /** Presses a button in a message or an open modal. `value` distinguishes buttons with the same `action_id`. */
   readonly click: (target: MessageTarget, actionId: string, value?: string) => Promise<Delivery>;
   /** Chooses an option of a select by its value, or several checkboxes by theirs. */
   readonly select: (target: MessageTarget, actionId: string, value: string | readonly string[]) => Promise<Delivery>;

@@ -36,7 +36,7 @@ export async function say(
     metadata: undefined,
     broadcast: false,
   });
-  await tell(context, channel, {
+  await publishEvent(context, channel, {
     ...wireMessage(workspace, message, app, false),
     client_msg_id: workspace.nextId("msg"),
     event_ts: message.ts,
@@ -50,14 +50,18 @@ export async function editMessage(context: PeopleContext, user: StandInUser, ts:
   const next = { ...message, text, edits: message.edits + 1 };
   replaceItem(workspace.messages, message, next);
   workspace.changed();
-  await tell(context, channel, changeOf(context, "message_changed", { message: next, previous_message: message }));
+  await publishEvent(
+    context,
+    channel,
+    changeOf(context, "message_changed", { message: next, previous_message: message }),
+  );
 }
 
 export async function deleteMessage(context: PeopleContext, user: StandInUser, ts: string): Promise<void> {
   const { message, channel } = own(context, user, ts);
   removeMessage(context.workspace, message, user.id);
   const change = changeOf(context, "message_deleted", { previous_message: message });
-  await tell(context, channel, { ...change, deleted_ts: ts });
+  await publishEvent(context, channel, { ...change, deleted_ts: ts });
 }
 
 export async function openHome(context: PeopleContext, user: StandInUser): Promise<Delivery> {
@@ -105,7 +109,7 @@ function changeOf(
 }
 
 /** Sends the event only if the app is in the channel and has the scope to read it. */
-async function tell({ events, scopes }: PeopleContext, channel: StandInChannel, event: Part): Promise<void> {
+async function publishEvent({ events, scopes }: PeopleContext, channel: StandInChannel, event: Part): Promise<void> {
   const kind = scopeKind(channel);
   if (channel.member === false || !scopes.has(`${kind}:history`)) return;
   const type = { channels: "channel", groups: "group", im: "im" }[kind];

@@ -99,7 +99,7 @@ export function elementsOf(blocks: readonly Part[]): readonly FoundElement[] {
   });
 }
 
-/** `value` tells apart buttons with the same `action_id`. */
+/** `value` distinguishes buttons with the same `action_id`. */
 export function findElement(
   blocks: readonly Part[],
   actionId: string,

@@ -1,6 +1,6 @@
 import { formatDuration } from "../../../lib/duration.ts";
 import { shellWord } from "../../../lib/shell-word.ts";
-import { isDrillOverdue, tellLastDrill } from "../../backup-words.ts";
+import { isDrillOverdue, describeLastDrill } from "../../backup-words.ts";
 import { otherStorage } from "../other-storage.ts";
 import { bad, good, notApplicable, unknown, type Destination, type Point, type Step } from "../point.ts";
 
@@ -20,7 +20,7 @@ export const testedRestores: Point = {
     const drills = places.flatMap(({ lastDrill }) => lastDrill ?? []);
     if (drills.length < places.length)
       return unknown("the records of the drills cannot be read; they are in the store of `sealwatch serve`");
-    const seen = places.map((each) => `${each.destination}: ${tellLastDrill(each.lastDrill ?? "never", now)}`);
+    const seen = places.map((each) => `${each.destination}: ${describeLastDrill(each.lastDrill ?? "never", now)}`);
     const failed = places.find(({ lastDrill }) => typeof lastDrill === "object" && !lastDrill.passed);
     if (failed !== undefined) return bad(seen.join("; "), drill(config.name, failed));
     const everyMs = config.restoreDrill?.every ?? EVERY_MS;

@@ -4,16 +4,16 @@ import type { Person } from "../../../people/access/person.ts";
 import type { RunEvent } from "../../engine/events.ts";
 import type { LockHolder } from "../../engine/run.ts";
 
-type Told = { readonly who: string | undefined; readonly text: string };
+type EventDescription = { readonly who: string | undefined; readonly text: string };
 
-type Tell<T extends RunEvent["type"]> = (event: Extract<RunEvent, { type: T }>) => Told;
+type DescribeEvent<T extends RunEvent["type"]> = (event: Extract<RunEvent, { type: T }>) => EventDescription;
 
-export function timelineEntry(event: RunEvent): Told & { readonly at: number } {
-  const tell = SENTENCES[event.type] as Tell<RunEvent["type"]> | undefined;
-  return { at: event.at, ...(tell?.(event) ?? program(`${event.type} (of another version of sealwatch)`)) };
+export function timelineEntry(event: RunEvent): EventDescription & { readonly at: number } {
+  const describe = SENTENCES[event.type] as DescribeEvent<RunEvent["type"]> | undefined;
+  return { at: event.at, ...(describe?.(event) ?? program(`${event.type} (of another version of sealwatch)`)) };
 }
 
-const SENTENCES: { readonly [T in RunEvent["type"]]: Tell<T> } = {
+const SENTENCES: { readonly [T in RunEvent["type"]]: DescribeEvent<T> } = {
   RunStarted: ({ by, dryRun, drill, cluster }) =>
     person(
       by,
@@ -79,15 +79,15 @@ const CAUSES = {
   "no-answer": "there was no clear answer",
 } as const;
 
-function program(text: string): Told {
+function program(text: string): EventDescription {
   return { who: undefined, text };
 }
 
-function person(by: Person, text: string): Told {
+function person(by: Person, text: string): EventDescription {
   return { who: by.name, text };
 }
 
-function maybe(by: Person | undefined, text: string): Told {
+function maybe(by: Person | undefined, text: string): EventDescription {
   return { who: by?.name, text };
 }
 

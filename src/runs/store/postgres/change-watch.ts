@@ -68,14 +68,14 @@ export function createChangeWatch(deps: ChangeWatchDeps): ChangeWatch {
 
 async function listenForever(deps: ChangeWatchDeps, report: Report, closing: AbortSignal): Promise<void> {
   let lostAt = performance.now();
-  let isTold = false;
+  let isLogged = false;
   for (let failures = 0; !closing.aborted; failures += 1) {
     const client = deps.database.newClient("sealwatch-watch");
     const lost = lossOf(client, closing);
     try {
       await listen(client, deps, report);
-      if (isTold) deps.logger.info("receiving changes from other instances again");
-      isTold = false;
+      if (isLogged) deps.logger.info("receiving changes from other instances again");
+      isLogged = false;
       for (const runId of await readMissed(client, performance.now() - lostAt)) report(runId);
       deps.notifier.notify();
       failures = 0;
@@ -83,8 +83,8 @@ async function listenForever(deps: ChangeWatchDeps, report: Report, closing: Abo
       lostAt = performance.now();
     } catch (error) {
       // Logged once for each outage, not for each retry.
-      if (!isTold) logLoss(deps, error);
-      isTold = true;
+      if (!isLogged) logLoss(deps, error);
+      isLogged = true;
     }
     await client.end().catch(() => {});
     await wait(backoffMs(failures, FIRST_PAUSE_MS, LONGEST_PAUSE_MS), deps.timers, closing);

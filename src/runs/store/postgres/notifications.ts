@@ -95,12 +95,12 @@ export function createPostgresAlerts({ database, instance, notifier }: PostgresO
     return (await database.ask(asking, { text: PUT_ALERT_GROUP, values })).length > 0;
   };
   return {
-    async put(told, merge = keepLater) {
+    async put(incoming, merge = keepLater) {
       // Each further round means that another write has succeeded.
       for (;;) {
-        const row = await readRow(told.key);
+        const row = await readRow(incoming.key);
         const known = row === undefined ? undefined : readAlertGroup(row);
-        const group = merge(known, told);
+        const group = merge(known, incoming);
         if (group === known) return;
         if (await replace(row, group)) break;
       }

@@ -6,7 +6,7 @@ import { alertGroupId } from "../rows.ts";
 import { cannotOpen } from "../store.ts";
 import { DatabaseSync, transact, type Database } from "./database.ts";
 
-/** "SEAL" in ASCII: tells our files from other SQLite databases. */
+/** "SEAL" in ASCII: distinguishes our files from other SQLite databases. */
 const APPLICATION_ID = 0x5345414c;
 const FOLDER = programFile("runs/store/sqlite/migrations/");
 

@@ -80,12 +80,12 @@ export function createSqliteAlerts(database: Database, notifier: Notifier): Aler
   const list = sqlite.prepare("SELECT body FROM alert_groups ORDER BY received_at DESC, key");
   const listFiring = sqlite.prepare("SELECT body FROM alert_groups WHERE firing = 1 ORDER BY received_at DESC, key");
   return {
-    async put(told, merge = keepLater) {
-      const { key } = told;
+    async put(incoming, merge = keepLater) {
+      const { key } = incoming;
       const isNews = transact(database, "store an alert group", () => {
         const row = get.get(key);
         const known = row === undefined ? undefined : readAlertGroup(row);
-        const group = merge(known, told);
+        const group = merge(known, incoming);
         if (group === known) return false;
         const firing = group.status === "firing" ? 1 : 0;
         put.run({ key, receivedAt: group.receivedAt, body: JSON.stringify(group), id: alertGroupId(key), firing });

@@ -161,7 +161,7 @@ describe("the stand-in in http mode", () => {
     expect(slack.lastRequest()).toMatchObject({ url: app.url, body: first?.body });
   });
 
-  it("delivers twice when it is told to, and takes the ack of whichever was acked", async () => {
+  it("delivers twice on request, and takes the ack of whichever was acked", async () => {
     await using slack = await openStandIn();
     let count = 0;
     await using app = await startTinyApp(SECRET, () => (++count === 1 ? { status: 401 } : { status: 200, body: "ok" }));

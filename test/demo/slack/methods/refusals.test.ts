@@ -241,7 +241,7 @@ describe("scopes", () => {
     },
   );
 
-  it("are told with every answer", async () => {
+  it("are listed in every response", async () => {
     await using slack = await openStandIn({ scopes: ["commands", "chat:write"] });
     const answer = await fetch(`${slack.apiUrl}auth.test`, {
       method: "POST",

@@ -21,7 +21,7 @@ async function openModal(slack: SlackStandIn, connection: Connection, view: Answ
 }
 
 describe("what people write", () => {
-  it("is told to the app, also in threads and direct messages, edited and deleted", async () => {
+  it("is delivered to the app, also in threads and direct messages, edited and deleted", async () => {
     await using slack = await openStandIn();
     const connection = await connect(slack);
     const { ts: root } = await call(slack, "chat.postMessage", { channel: "C1", text: "root" });
@@ -57,7 +57,7 @@ describe("what people write", () => {
     connection.socket.terminate();
   });
 
-  it("is not told where the app is not", async () => {
+  it("is not delivered from channels that the app is not in", async () => {
     await using slack = await openStandIn({ channels: [{ id: "C2", name: "other", member: false }] });
     const connection = await connect(slack);
     await slack.as("U1").say("among us", { channel: "C2" });

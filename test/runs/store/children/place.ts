@@ -4,7 +4,7 @@ import { openPostgresStore } from "../../../../src/runs/store/postgres/open.ts";
 import { openSqliteStore } from "../../../../src/runs/store/sqlite/open.ts";
 import type { Store } from "../../../../src/runs/store/store.ts";
 
-/** Where a store is, as a child process is told it. Passwords of tests are no secrets. */
+/** A store's location, as passed to a child process. Test passwords are not secrets. */
 export type Place =
   | { readonly sqlite: string }
   | {

@@ -27,7 +27,7 @@ export type Child = {
   readonly process: ChildProcess;
   /** Its next line; undefined when it has ended. */
   readonly next: () => Promise<string | undefined>;
-  readonly tell: (line: string | number) => void;
+  readonly send: (line: string | number) => void;
   /** Ends its input and waits for its end. */
   readonly end: () => Promise<void>;
   /** Ends it with SIGKILL and waits for its end. */
@@ -48,7 +48,7 @@ export function startChild(script: keyof typeof SCRIPTS, place: Place, ...values
       const { value, done } = await lines.next();
       return done === true ? undefined : value;
     },
-    tell: (line) => void child.stdin.write(`${line}\n`),
+    send: (line) => void child.stdin.write(`${line}\n`),
     end: async () => {
       child.stdin.end();
       await exit;

@@ -93,7 +93,7 @@ describeWith(["postgresql"], "a PostgreSQL with a synchronous standby", () => {
     await store.close();
   });
 
-  it("is told from a primary: what cannot be written there is said", async () => {
+  it("is distinguished from a primary: a write that is impossible there is reported", async () => {
     await using primary = await startPostgresql();
     const database = await primary.createDatabase();
     await (await openPostgresStore(optionsFor(primary, database))).close();

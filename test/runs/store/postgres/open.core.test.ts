@@ -89,7 +89,7 @@ describeWith(["postgresql"], "opening a PostgreSQL store", () => {
     await store.close();
   });
 
-  it("tells the version of a server whose database it leaves as it is", async () => {
+  it("reports the version of a server whose database it leaves as it is", async () => {
     const database = await emptyDatabase();
     const said = await askVersion(optionsFor(server(), database));
     expect(said).toMatch(new RegExp(`^PostgreSQL database ${database} on 127.0.0.1:\\d+, version \\d+`, "u"));

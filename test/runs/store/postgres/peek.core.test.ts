@@ -9,7 +9,7 @@ import { optionsFor, testServer } from "./test-database.ts";
 describeWith(["postgresql"], "looking into a PostgreSQL store", () => {
   const { server, open, emptyDatabase } = testServer();
 
-  it("tells what the server knows of clusters", async () => {
+  it("returns what the server knows of clusters", async () => {
     const database = await emptyDatabase();
     const store = await open({ database });
     const identity = { clusterId: "id-1", clusterName: "vault-cluster-1" };
@@ -22,7 +22,7 @@ describeWith(["postgresql"], "looking into a PostgreSQL store", () => {
     });
   });
 
-  it("tells the last restore drill", async () => {
+  it("returns the last restore drill", async () => {
     const database = await emptyDatabase();
     const store = await open({ database });
     await createDrillRecords(store.records).put("prod", "nfs", PASSED_DRILL);

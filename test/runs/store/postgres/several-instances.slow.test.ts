@@ -50,7 +50,7 @@ describeWith(["postgresql"], "two instances on one PostgreSQL", () => {
     expect(await left.runs.list({ limit: 100 })).toHaveLength(ROUNDS);
   });
 
-  it("have one holder of a cluster's lock, and tell the same of it", async () => {
+  it("have one holder of a cluster's lock, and agree on it", async () => {
     for (let round = 0; round < ROUNDS; round++) {
       const answers = await Promise.all([
         left.locks.acquire(`c${round}`, "R1", 1),

@@ -9,11 +9,11 @@ import { testServer } from "./test-database.ts";
 
 /** Collects what a watch reports. */
 function collect(runs: RunStore) {
-  const told: string[] = [];
-  const end = runs.watch((runId) => told.push(runId));
+  const notified: string[] = [];
+  const end = runs.watch((runId) => notified.push(runId));
   const saw = async (runId: string): Promise<true> =>
-    await waitFor(`a report of ${runId}`, async () => (told.includes(runId) ? true : undefined));
-  return { told, end, saw };
+    await waitFor(`a report of ${runId}`, async () => (notified.includes(runId) ? true : undefined));
+  return { told: notified, end, saw };
 }
 
 /** Timers that fire when a test says so. */
@@ -32,7 +32,7 @@ const END_WATCHES = `
 describeWith(["postgresql"], "watching runs in PostgreSQL", () => {
   const { server, open, emptyDatabase } = testServer();
 
-  it("tells another instance of each change, and the one that made it of none", async () => {
+  it("notifies another instance of each change, and the one that made it of none", async () => {
     const database = await emptyDatabase();
     const [left, right] = [await open({ database }), await open({ database })];
     const [ofLeft, ofRight] = [collect(left.runs), collect(right.runs)];
@@ -50,7 +50,7 @@ describeWith(["postgresql"], "watching runs in PostgreSQL", () => {
     await right.close();
   });
 
-  it("tells nobody who has ended it", async () => {
+  it("does not notify a listener that has unsubscribed", async () => {
     const database = await emptyDatabase();
     const [left, right] = [await open({ database }), await open({ database })];
     const [first, second] = [collect(left.runs), collect(left.runs)];
@@ -64,7 +64,7 @@ describeWith(["postgresql"], "watching runs in PostgreSQL", () => {
     await right.close();
   });
 
-  it("tells, once its connection is back, of all that may have changed while it was away, ended runs too", async () => {
+  it("notifies, once its connection is back, of all that may have changed while it was disconnected, ended runs too", async () => {
     const database = await emptyDatabase();
     const { timers, fire, held } = heldTimers();
     const [left, right] = [await open({ database, timers }), await open({ database })];
@@ -89,7 +89,7 @@ describeWith(["postgresql"], "watching runs in PostgreSQL", () => {
     await right.close();
   });
 
-  it("goes on after an outage of the server, of which it tells once, and once of its end", async () => {
+  it("continues after an outage of the server, and logs its start and its end once each", async () => {
     const database = await server().createDatabase();
     const [tries, logged]: [number[], string[]] = [[], []];
     const log = (message: string): void => void logged.push(message);
@@ -128,25 +128,25 @@ describeWith(["postgresql"], "watching runs in PostgreSQL", () => {
     await right.close();
   });
 
-  it("tells another instance of whatever is noted in the outbox, also of what it missed while its connection was away", async () => {
+  it("notifies another instance of whatever is noted in the outbox, also of what it missed while its connection was down", async () => {
     const database = await emptyDatabase();
     const { timers, fire, held } = heldTimers();
     const [left, right] = [await open({ database, timers }), await open({ database })];
-    let told = 0;
-    const toldAfter = async (change: () => Promise<unknown>): Promise<void> => {
-      const before = told;
+    let notified = 0;
+    const notifiedAfter = async (change: () => Promise<unknown>): Promise<void> => {
+      const before = notified;
       await change();
-      await waitFor("the outbox's call", async () => (told > before ? true : undefined));
+      await waitFor("the outbox's call", async () => (notified > before ? true : undefined));
     };
-    await toldAfter(async () => void left.outbox.watch(() => (told += 1)));
-    await toldAfter(async () => await right.outbox.note("home:U1", 1));
-    await toldAfter(async () => await right.alerts.put(alertGroup()));
-    await toldAfter(async () => await right.runs.append("R1", 0, [said("one")], summary()));
+    await notifiedAfter(async () => void left.outbox.watch(() => (notified += 1)));
+    await notifiedAfter(async () => await right.outbox.note("home:U1", 1));
+    await notifiedAfter(async () => await right.alerts.put(alertGroup()));
+    await notifiedAfter(async () => await right.runs.append("R1", 0, [said("one")], summary()));
 
     await server().execute("postgres", END_WATCHES);
     await waitFor("the loss of the connection", async () => (held() > 0 ? true : undefined));
     await right.outbox.note("home:U2", 1);
-    await toldAfter(async () => fire());
+    await notifiedAfter(async () => fire());
     await left.close();
     await right.close();
   });

@@ -61,7 +61,7 @@ describe("checking a whole file", () => {
 });
 
 describe("the watch on a file", () => {
-  it("checks it a minute after the start and then once a day, and tells of damage until it is gone", async () => {
+  it("checks it a minute after the start and then once a day, and reports damage until it is gone", async () => {
     const time = createManualTime();
     const answers = [new Error("it is damaged"), undefined];
     let checks = 0;

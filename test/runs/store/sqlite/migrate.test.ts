@@ -24,7 +24,7 @@ function fileOfSchema2(change: (sqlite: DatabaseSync) => void = () => {}): strin
 const common = { runbook: "lost-peer", startedAt: T0 };
 
 describe("a file of a version that knew no summaries", () => {
-  it("has them after it was opened, told from its events", async () => {
+  it("has them after it was opened, derived from its events", async () => {
     const store = openSqliteStore({ path: fileOfSchema2() });
     expect(await store.runs.list({ limit: 10 })).toStrictEqual([
       { id: "run-4-1", version: 8, summary: summary({ ...common, phase: "attempted", driver: "host:4:x" }) },
@@ -45,10 +45,10 @@ describe("a file of a version that knew no summaries", () => {
 
   it("has the same as if its runs were summed up today", async () => {
     const store = openSqliteStore({ path: fileOfSchema2() });
-    for (const { id, summary: told } of await store.runs.list({ limit: 10 })) {
+    for (const { id, summary: listedSummary } of await store.runs.list({ limit: 10 })) {
       const run = replay((await store.runs.read(id)).map(({ event }) => event));
       if (run.status === "none") throw new Error(`the file has no run ${id}`);
-      expect(told).toStrictEqual(summarize(run));
+      expect(listedSummary).toStrictEqual(summarize(run));
     }
     expect.assertions(4);
     store.close();
@@ -93,7 +93,7 @@ describe("a file of a version that knew no summaries", () => {
     again.close();
   });
 
-  it("is opened with a damaged event in it, which only its own run's reading tells of", async () => {
+  it("is opened with a damaged event in it, which only reading its own run reveals", async () => {
     const path = fileOfSchema2((sqlite) => {
       sqlite.exec("DROP TRIGGER events_are_never_changed");
       sqlite.exec("UPDATE events SET text = '{' WHERE run_id = 'run-3-1' AND sequence IN (1, 7)");

@@ -7,7 +7,7 @@ import { drawChart } from "../../../../src/slack/draw/chart/draw-chart.ts";
 import { drawPng } from "../../../../src/slack/draw/chart/draw-png.ts";
 import { latency, wave } from "../../../lib/chart/charts.ts";
 
-type Told = { readonly heavy: readonly string[]; readonly globals: number };
+type Footprint = { readonly heavy: readonly string[]; readonly globals: number };
 
 describe("drawing a chart in a process of its own", () => {
   it("gives the same picture as drawing here", async () => {
@@ -38,10 +38,10 @@ describe("drawing a chart in a process of its own", () => {
   it("loads nothing of what drawing takes here, and drawing leaves no timer and no global behind", async () => {
     const child = fileURLToPath(new URL("children/draw-one.ts", import.meta.url));
     const { stdout } = await promisify(execFile)(process.execPath, [child], { timeout: 60_000 });
-    const told = JSON.parse(stdout) as Record<"before" | "apart" | "here", Told>;
-    expect(told.before.heavy).toEqual([]);
-    expect(told.apart.heavy).toEqual([]);
-    expect(told.here.heavy).toEqual(["@resvg/resvg-js"]);
-    expect(told.here.globals).toBe(told.before.globals);
+    const footprints = JSON.parse(stdout) as Record<"before" | "apart" | "here", Footprint>;
+    expect(footprints.before.heavy).toEqual([]);
+    expect(footprints.apart.heavy).toEqual([]);
+    expect(footprints.here.heavy).toEqual(["@resvg/resvg-js"]);
+    expect(footprints.here.globals).toBe(footprints.before.globals);
   });
 });

@@ -1,6 +1,6 @@
 /*
- * Draws a chart in another process and then in this one, and tells what that loaded and left behind. It does not exit by itself: a timer that drawing left
- * would keep it alive.
+ * Draws a chart in another process and then in this one, and reports what that loaded and left behind. It does not exit
+ * by itself: a timer that drawing left would keep it alive.
  */
 import { registerHooks } from "node:module";
 
@@ -15,13 +15,13 @@ registerHooks({
 const heavy = (): readonly string[] =>
   ["@resvg/resvg-js"].filter((name) => loaded.some((url) => url.includes(`/node_modules/${name}/`)));
 
-const told = (): object => ({ heavy: heavy(), globals: Reflect.ownKeys(globalThis).length });
+const footprint = (): object => ({ heavy: heavy(), globals: Reflect.ownKeys(globalThis).length });
 
 const { drawChart } = await import("../../../../../src/slack/draw/chart/draw-chart.ts");
 const { drawPng } = await import("../../../../../src/slack/draw/chart/draw-png.ts");
 const { latency } = await import("../../../../lib/chart/charts.ts");
-const before = told();
+const before = footprint();
 await drawChart(latency);
-const apart = told();
+const apart = footprint();
 await drawPng(latency);
-process.stdout.write(JSON.stringify({ before, apart, here: told() }));
+process.stdout.write(JSON.stringify({ before, apart, here: footprint() }));

@@ -10,7 +10,7 @@ const starts = new Map<string, number>();
 const ends = new Map<string, number>();
 
 /** Says as Alertmanager that an alert with these labels fires or is resolved. */
-export async function tellAlert(
+export async function sendAlert(
   { address, token }: Webhook,
   status: "firing" | "resolved",
   labels: Readonly<Record<string, string>>,

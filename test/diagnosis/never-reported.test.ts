@@ -1,7 +1,7 @@
 import { expect, it } from "@jest/globals";
 import { createDiagnosis, DIAGNOSIS_NATIVE } from "../../src/diagnosis/diagnosis.ts";
 import { requestsFail } from "../../src/diagnosis/problems/requests-fail.ts";
-import { unknownLines } from "../../src/diagnosis/told-cluster.ts";
+import { unknownLines } from "../../src/diagnosis/status-view.ts";
 import { createReads } from "../../src/exporter/cluster-reads.ts";
 import { fakeCluster } from "../exporter/cluster-fixture.ts";
 import { clock } from "../exporter/scrape.ts";
@@ -9,7 +9,7 @@ import { clock } from "../exporter/scrape.ts";
 it.each([
   { product: "OpenBao", hasVaultOnlyKeys: false, lines: 0 },
   { product: "HashiCorp's Vault", hasVaultOnlyKeys: true, lines: 1 },
-])("names what $product does not tell in $lines lines: what it never tells is nothing to mend", async (its) => {
+])("lists what $product did not report in $lines lines, without what it never reports", async (its) => {
   const { hasVaultOnlyKeys, lines } = its;
   const cluster = fakeCluster({ nodes: [{ name: "vault-0", state: "active", health: { hasVaultOnlyKeys } }] });
   const reads = { clock, signal: new AbortController().signal, timeoutMs: 1000, native: DIAGNOSIS_NATIVE };

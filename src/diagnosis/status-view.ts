@@ -15,7 +15,7 @@ import { PROBLEMS } from "./problems/index.ts";
 import { bansOf, listProhibitions, prohibitions, type Prohibition } from "./prohibitions.ts";
 
 /** A judgement in the words that the terminal, Slack and the web pages show. */
-export type ToldCluster = {
+export type ClusterStatusView = {
   readonly cluster: string;
   readonly at: Timestamp;
   readonly condition: Condition;
@@ -26,7 +26,7 @@ export type ToldCluster = {
   /** Every node is unsealed, one leads, and no problem is critical. */
   readonly serves: boolean;
   /** The worst first. */
-  readonly problems: readonly ToldProblem[];
+  readonly problems: readonly ProblemView[];
   /** What must not be done now, and why: sentences that begin with "Do not". */
   readonly doNot: readonly string[];
   /** The same as data. */
@@ -40,21 +40,21 @@ export type ToldCluster = {
   /** What this product or configuration never shows, in one line; empty if there is nothing. */
   readonly notChecked?: string;
   /** The firing alerts that no problem stands for, such as those on trends. */
-  readonly firing?: readonly ToldAlert[];
+  readonly firing?: readonly AlertView[];
   /** Their distinct names, without those whose problem is over. */
   readonly firingNames?: readonly string[];
   /** Names the upgrade that is in progress. */
   readonly upgrade?: string | undefined;
-  readonly nodes: readonly ToldNode[];
+  readonly nodes: readonly NodeStatusView[];
 };
 
-export type ToldAlert = Firing & {
+export type AlertView = Firing & {
   readonly says: string;
   /** Its problem was looked for and not found. */
   readonly isOver: boolean;
 };
 
-export type ToldProblem = Pick<FoundProblem, "severity" | "node" | "says" | "detail" | "helps" | "runbook"> & {
+export type ProblemView = Pick<FoundProblem, "severity" | "node" | "says" | "detail" | "helps" | "runbook"> & {
   /** Set if its own sentences say more, such as a person or the address of a key. For readers who are not signed in. */
   readonly general?: Pick<FoundProblem, "says" | "helps">;
   readonly isMaintenance?: true;
@@ -66,7 +66,7 @@ export type ToldProblem = Pick<FoundProblem, "severity" | "node" | "says" | "det
   readonly advice: string;
 };
 
-export type ToldNode = {
+export type NodeStatusView = {
   readonly name: string;
   readonly address: string;
   readonly state: NodeState;
@@ -79,15 +79,15 @@ export type ToldNode = {
   readonly detail: string;
 };
 
-export function tellCluster(judgement: Judgement): ToldCluster {
+export function buildStatusView(judgement: Judgement): ClusterStatusView {
   const { cluster, at, problems, consequences } = judgement;
-  const nodes = judgement.nodes.map((view) => withRole(tellNode(view), judgement));
+  const nodes = judgement.nodes.map((view) => withRole(buildNodeView(view), judgement));
   const notKnown = [
     ...singleAddressGaps(judgement),
     ...groupByCause([...unknownWorthSaying(judgement), ...unreadAlerts(judgement)]),
   ];
   const firing = alertsBeyond(judgement.alerts?.firing ?? [], [...problems, ...consequences]).map((alert) =>
-    tellAlert(alert, judgement),
+    buildAlertView(alert, judgement),
   );
   const upgrade = judgement.operations?.upgrade;
   const isServing =
@@ -105,7 +105,7 @@ export function tellCluster(judgement: Judgement): ToldCluster {
     condition,
     state: isServing ? servingWords(condition, problems.length + firing.filter(isWarning).length) : condition,
     serves: isServing,
-    problems: problems.map((problem) => tellProblem(problem, at)),
+    problems: problems.map((problem) => buildProblemView(problem, at)),
     doNot: prohibitions(present),
     prohibitions: listProhibitions(present),
     hasOldData: nodes.some(({ name }) => objectToOldData(judgement, name) !== undefined),
@@ -120,14 +120,17 @@ export function tellCluster(judgement: Judgement): ToldCluster {
   };
 }
 
-/** That a cluster which was sealed on purpose tells nothing is no news, and the errors' advice is to unseal it. */
+/** An intentionally sealed cluster is expected to report nothing, and the errors would advise unsealing it. */
 export function unknownWorthSaying({ problems, unknown, lead }: Judgement): readonly UnknownProblem[] {
   return lead.by !== "itself" && problems.some(({ name }) => name === ON_PURPOSE)
     ? []
     : unknown.filter(({ reason }) => reason !== "needs-node-address");
 }
 
-function withRole(node: ToldNode, { topology: { entry, seats, nonMembers }, raftHistory }: Judgement): ToldNode {
+function withRole(
+  node: NodeStatusView,
+  { topology: { entry, seats, nonMembers }, raftHistory }: Judgement,
+): NodeStatusView {
   if (entry?.kind === "balancer" && entry.name === node.name && ["active", "standby"].includes(node.state))
     return { ...node, word: "load balancer" };
   if (nonMembers.includes(node.name) && node.state !== "removed" && node.state !== "uninitialized")
@@ -159,7 +162,7 @@ function isRefuted(alert: string, { unknown }: Judgement): boolean {
   return behind.length > 0 && behind.every(({ name }) => unknown.every((each) => each.name !== name));
 }
 
-function tellAlert(alert: Firing, judgement: Judgement): ToldAlert {
+function buildAlertView(alert: Firing, judgement: Judgement): AlertView {
   const { name, node, summary } = alert;
   const isOver = isRefuted(name, judgement);
   const mayHaveEnded = isOver || alert.mayHaveEnded === true;
@@ -167,7 +170,7 @@ function tellAlert(alert: Firing, judgement: Judgement): ToldAlert {
   return { ...alert, isOver, says: summary === undefined ? title : `${title}: ${summary}` };
 }
 
-function isWarning({ severity, isOver }: ToldAlert): boolean {
+function isWarning({ severity, isOver }: AlertView): boolean {
   return !isOver && severity !== "info" && severity !== "none";
 }
 
@@ -196,16 +199,16 @@ function fewOf(names: readonly string[]): string {
   return shortList(names, names.length > 3 ? 2 : 3);
 }
 
-function tellProblem(problem: FoundProblem, at: Timestamp): ToldProblem {
+function buildProblemView(problem: FoundProblem, at: Timestamp): ProblemView {
   const { severity, node, says, detail, helps, runbook } = problem;
-  const told = { severity, node, says, detail, helps, ...(runbook === undefined ? {} : { runbook }) };
+  const view = { severity, node, says, detail, helps, ...(runbook === undefined ? {} : { runbook }) };
   const { impact } = problem.traits ?? {};
   const marked = {
     ...(problem.general && { general: problem.general }),
     ...(problem.name === ON_PURPOSE && problem.forbids.length > 0 && { hasProhibition: true as const }),
     ...((impact === "maintenance" || impact === "advisory") && { isMaintenance: true as const }),
   };
-  return { ...told, ...marked, age: problemAge(problem, at), advice: problemAdvice(problem) };
+  return { ...view, ...marked, age: problemAge(problem, at), advice: problemAdvice(problem) };
 }
 
 const CONTACT_LABELS: Readonly<Record<Silence, string>> = {
@@ -215,7 +218,7 @@ const CONTACT_LABELS: Readonly<Record<Silence, string>> = {
   "refuses-us": "request failed",
 };
 
-function tellNode({ name, address, kin, ...view }: NodeView): ToldNode {
+function buildNodeView({ name, address, kin, ...view }: NodeView): NodeStatusView {
   const { contact } = view;
   if (contact !== "answers")
     return {

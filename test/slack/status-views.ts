@@ -1,13 +1,15 @@
-import type { ToldCluster, ToldNode, ToldProblem } from "../../src/diagnosis/told-cluster.ts";
+import type { ClusterStatusView, NodeStatusView, ProblemView } from "../../src/diagnosis/status-view.ts";
 import { T0 } from "./timeline.ts";
 
-/** A node as it is told. */
-export function toldNode(name: string, state: ToldNode["state"] = "standby", detail = "seal awskms"): ToldNode {
+export function nodeView(
+  name: string,
+  state: NodeStatusView["state"] = "standby",
+  detail = "seal awskms",
+): NodeStatusView {
   return { name, address: `https://${name}:8200`, state, word: state, version: "1.20.0", detail };
 }
 
-/** A problem as it is told. */
-export function toldProblem(says: string, changes: Partial<ToldProblem> = {}): ToldProblem {
+export function problemView(says: string, changes: Partial<ProblemView> = {}): ProblemView {
   const common = { severity: "critical", node: "vault-2", detail: undefined, age: "for 5m" } as const;
   const helps = {
     helps: "Start the runbook.",
@@ -18,7 +20,7 @@ export function toldProblem(says: string, changes: Partial<ToldProblem> = {}): T
 }
 
 /** Three nodes of which the first leads, and nothing is wrong. */
-export const WELL: ToldCluster = {
+export const WELL: ClusterStatusView = {
   cluster: "prod",
   at: T0,
   condition: "Healthy",
@@ -28,19 +30,19 @@ export const WELL: ToldCluster = {
   doNot: [],
   prohibitions: [],
   unknown: [],
-  nodes: [toldNode("vault-0", "active"), toldNode("vault-1"), toldNode("vault-2")],
+  nodes: [nodeView("vault-0", "active"), nodeView("vault-1"), nodeView("vault-2")],
 };
 
 export const IS_SEALED = "vault-2 of prod is sealed: it serves no request and cannot take over.";
 
 /** The same with its last node sealed. */
-export const SEALED: ToldCluster = {
+export const SEALED: ClusterStatusView = {
   ...WELL,
   condition: "Degraded",
   state: "Degraded",
   serves: false,
-  problems: [toldProblem(IS_SEALED, { detail: "1 of 3 key shares entered" })],
+  problems: [problemView(IS_SEALED, { detail: "1 of 3 key shares entered" })],
   doNot: ["Do not restart vault-2: it would come back sealed."],
   prohibitions: [{ remedies: ["restart"], acts: "restart vault-2", why: "it would come back sealed" }],
-  nodes: [...WELL.nodes.slice(0, 2), toldNode("vault-2", "sealed", "seal shamir: 1 of 3 key shares entered")],
+  nodes: [...WELL.nodes.slice(0, 2), nodeView("vault-2", "sealed", "seal shamir: 1 of 3 key shares entered")],
 };

@@ -2,7 +2,7 @@ import type { BackupListing } from "../backup/listing.ts";
 import type { BackupState, BackupWatch } from "../backup/watch.ts";
 import type { Timestamp } from "../lib/clock.ts";
 import { formatDuration } from "../lib/duration.ts";
-import { isDrillOverdue, tellLastDrill, tellUnfinished, tellVerification } from "./backup-words.ts";
+import { isDrillOverdue, describeLastDrill, describeUnfinished, describeVerification } from "./backup-words.ts";
 import { foundIn } from "./facts/backups.ts";
 import { whyBroken } from "./problems/broken-backup.ts";
 
@@ -46,7 +46,7 @@ export function backupFacts(watch: BackupWatch, around: Around): BackupFacts {
   const seen = watch.state();
   const { listing, listedAt } = seen;
   const maxAgeMs = STALE_AFTER_INTERVALS * intervalMs;
-  const told = isOpaque === true ? undefined : listing && tellVerification(listing, around.committedIndex);
+  const description = isOpaque === true ? undefined : listing && describeVerification(listing, around.committedIndex);
   const isVerified = listing?.verification?.result === "verified";
   return {
     cluster,
@@ -55,8 +55,8 @@ export function backupFacts(watch: BackupWatch, around: Around): BackupFacts {
     newest: listing && newestIn(listing),
     maxAgeMs,
     state: backupState(seen, maxAgeMs, around.now),
-    why: whyUnknown(seen) ?? (isVerified ? undefined : told),
-    verified: isVerified ? told : undefined,
+    why: whyUnknown(seen) ?? (isVerified ? undefined : description),
+    verified: isVerified ? description : undefined,
     broken: listing && brokenIn(listing, watch, around.now),
     drill: drillOf(watch, around),
     ...(listing && besides(listing)),
@@ -76,14 +76,14 @@ function brokenIn(
   now: Timestamp,
 ): BackupFacts["broken"] {
   const broken = whyBroken({ destination, intervalMs, found: foundIn(listing) }, now);
-  const text = broken ?? tellUnfinished(listing, now);
+  const text = broken ?? describeUnfinished(listing, now);
   return text === undefined ? undefined : { text, isUnfinished: broken === undefined };
 }
 
 function drillOf({ drills, drillEveryMs }: BackupWatch, { siblings, now }: Around): BackupFacts["drill"] {
   const last = drills?.last();
   if (last === undefined) return undefined;
-  const text = tellLastDrill(last, now);
+  const text = describeLastDrill(last, now);
   const all = siblings.map((each) => each.drills?.last());
   if (drillEveryMs !== undefined && isDrillOverdue(all, drillEveryMs, now))
     return { text: `overdue (a drill should pass every ${formatDuration(drillEveryMs)}): ${text}`, isTrouble: true };

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { redrawAlerts } from "../../src/app/begin-parts.ts";
-import { tellAlerts } from "../../src/app/late-runs.ts";
+import { syncAlertStatus } from "../../src/app/late-runs.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
 import type { AlertGroup, LoadedRun } from "../../src/runs/runner/ports.ts";
 
@@ -14,10 +14,10 @@ const group = (key: string, status: AlertGroup["status"]): AlertGroup => ({
 const run = (alertGroup: string | undefined, alert: "firing" | "resolved" | "none"): LoadedRun =>
   ({ run: { origin: { surface: "slack", ...(alertGroup !== undefined && { alertGroup }) }, alert } }) as LoadedRun;
 
-/** Gives what the runs were told. */
-async function told(open: readonly LoadedRun[], groups: readonly AlertGroup[]): Promise<readonly string[]> {
+/** Returns the notifications that the runs received. */
+async function notifications(open: readonly LoadedRun[], groups: readonly AlertGroup[]): Promise<readonly string[]> {
   const heard: string[] = [];
-  await tellAlerts({
+  await syncAlertStatus({
     runs: {
       list: async () => await Promise.resolve(open),
       noteAlert: async (key, status) => void (await Promise.resolve(heard.push(`${key} ${status}`))),
@@ -28,19 +28,19 @@ async function told(open: readonly LoadedRun[], groups: readonly AlertGroup[]): 
   return heard;
 }
 
-describe("tellAlerts", () => {
-  it("tells a run of its alert what a dead process stored and did not tell", async () => {
-    expect(await told([run("g1", "firing")], [group("g1", "resolved")])).toEqual(["g1 resolved"]);
+describe("syncAlertStatus", () => {
+  it("passes a run the alert status that a dead process stored but did not pass on", async () => {
+    expect(await notifications([run("g1", "firing")], [group("g1", "resolved")])).toEqual(["g1 resolved"]);
   });
 
-  it("tells nobody what they know, and nothing of alerts that are unknown or not theirs", async () => {
+  it("skips runs that are up to date, and unknown or unrelated alerts", async () => {
     const runs = [run("g1", "firing"), run("g2", "firing"), run(undefined, "none")];
-    expect(await told(runs, [group("g1", "firing"), group("g3", "resolved")])).toEqual([]);
+    expect(await notifications(runs, [group("g1", "firing"), group("g3", "resolved")])).toEqual([]);
   });
 
   it("lets the program start when the store cannot be asked", async () => {
     const errors: string[] = [];
-    await tellAlerts({
+    await syncAlertStatus({
       runs: { list: async () => await Promise.reject(new Error("no database")), noteAlert: async () => {} },
       alerts: { get: async () => await Promise.resolve(undefined) },
       logger: { ...silentLogger, error: (message) => void errors.push(message) },

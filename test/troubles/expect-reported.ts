@@ -10,26 +10,26 @@ const NOTICED_MS = 120_000;
  * Waits until Prometheus has exactly these problems, each as `name` or `name place`, and `sealwatch status` has too.
  * Returns what that says.
  */
-export async function expectTold(world: TroubledWorld, wanted: readonly string[], timeoutMs = NOTICED_MS) {
+export async function expectReported(world: TroubledWorld, wanted: readonly string[], timeoutMs = NOTICED_MS) {
   const begun = performance.now();
-  const isTold = async (): Promise<true> => {
-    const told = (await world.prometheus.query("sealwatch_problem")).flatMap(({ metric }) =>
+  const isReported = async (): Promise<true> => {
+    const reported = (await world.prometheus.query("sealwatch_problem")).flatMap(({ metric }) =>
       hasAlert(metric["problem"])
         ? [`${metric["problem"]} ${metric["mount"] ?? metric["vault_node"] ?? ""}`.trim()]
         : [],
     );
-    if (told.toSorted().join() !== wanted.toSorted().join()) throw new Error(`told is [${told.join(", ")}]`);
+    if (reported.toSorted().join() !== wanted.toSorted().join()) throw new Error(`told is [${reported.join(", ")}]`);
     return true;
   };
-  await waitFor(`only [${wanted.join(", ")}]`, isTold, { timeoutMs, everyMs: 500 });
+  await waitFor(`only [${wanted.join(", ")}]`, isReported, { timeoutMs, everyMs: 500 });
   const seconds = Math.round((performance.now() - begun) / 1000);
   const names = wanted.map((each) => each.replace(/ .*/u, "")).toSorted();
   // The terminal continues from the store, which is written a second after a scrape.
   const problems = await waitFor("the same in sealwatch status", async () => {
     const [report] = JSON.parse(await world.terminal("status", "--json")) as readonly StatusReport[];
     const shown = (report?.problems ?? []).filter(({ problem }) => hasAlert(problem));
-    const told = shown.map(({ problem }) => problem).toSorted();
-    if (told.join() !== names.join()) throw new Error(`it says ${JSON.stringify(report)}`);
+    const reported = shown.map(({ problem }) => problem).toSorted();
+    if (reported.join() !== names.join()) throw new Error(`it says ${JSON.stringify(report)}`);
     return shown;
   });
   process.stderr.write(
