@@ -48,7 +48,7 @@ function formatFailures() {
   return [
     ...named.map(({ name, message }) => cut(`FAILED ${name}: ${whyOf(message)}`)),
     ...(isMore ? [`FAILED ${failures.length - named.length} more`] : []),
-    ...failedSteps.map((line) => cut(`${line}: ${lastWords(line)}`)),
+    ...failedSteps.map((line) => cut(`${line}: ${logTail(line)}`)),
     ...(each < 3 ? [] : named.flatMap((failure) => beginningOf(failure, each))),
     `all messages: ${file}`,
   ];
@@ -71,7 +71,7 @@ function whyOf(message) {
 }
 
 /** The name of a step's log is made in .ci/run. */
-function lastWords(step) {
+function logTail(step) {
   const name = step.replace(/^FAILED +[\d.]+ s {2}/u, "").replaceAll(/[^A-Za-z0-9.]/gu, "-");
   const log = join(folder, "logs", `${name}.log`);
   return (existsSync(log) ? linesOf(readFileSync(log, "utf8")).at(-1) : undefined) ?? "it said nothing";

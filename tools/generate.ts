@@ -21,7 +21,7 @@ import { runbookTestJsonSchema } from "../src/rehearsal/test-file.ts";
 import { loadCatalog } from "../src/runbook/catalog/load.ts";
 import { SNAPSHOT_POLICY } from "../src/vault/endpoints/raft.ts";
 import { withInhibitions } from "./alerts/inhibitions.ts";
-import { problemAlerts, withProblemWords } from "./alerts/problem-alerts.ts";
+import { problemAlerts, withProblemTexts } from "./alerts/problem-alerts.ts";
 import { chartFiles } from "./chart/chart-files.ts";
 import { dashboardFiles } from "./dashboards/index.ts";
 import { actionsPage } from "./docs/actions-page.ts";
@@ -112,7 +112,7 @@ async function updatedRuleFiles(
   const generated = { name: "problems.rules.yaml", text: problemAlerts(problems, takesNode) };
   const handWritten = (await shippedRuleFiles())
     .filter(({ name }) => name !== generated.name)
-    .map(({ name, text }) => ({ name, text: withThresholds(withProblemWords(text, problems)) }));
+    .map(({ name, text }) => ({ name, text: withThresholds(withProblemTexts(text, problems)) }));
   return [...handWritten, generated].sort((left, right) => (left.name < right.name ? -1 : 1));
 }
 

@@ -117,7 +117,7 @@ function createFailover(options: AlertmanagerClientOptions, client: ServiceClien
   };
 }
 
-const STATUS_WORDS = {
+const STATUS_MESSAGES = {
   service: "Alertmanager",
   urlKey: `${SECTION}.urls`,
   ifDenied: `check token, basicAuth or headers in ${SECTION}`,
@@ -137,7 +137,7 @@ async function attempt<T>(
       const parsed = status === 200 ? parseUntrusted(answer, parseJson(text)) : undefined;
       if (parsed?.success === true) return { value: parsed.data };
       // A proxy may answer 5xx after Alertmanager did the work.
-      return { ...explainStatus(response, STATUS_WORDS), hadNoEffect: status >= 300 && status < 500 };
+      return { ...explainStatus(response, STATUS_MESSAGES), hadNoEffect: status >= 300 && status < 500 };
     },
     ({ reason, message, isUnsent }: RequestFailure) => ({ reason, why: message, hadNoEffect: isUnsent }),
   );

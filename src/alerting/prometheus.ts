@@ -138,20 +138,20 @@ function explainAnswer(answer: ServiceAnswer): Explained {
     const ifNotFound = "prometheus.url must end before /api, and for Mimir with /prometheus";
     return explainStatus(answer, { service: "Prometheus", urlKey: "prometheus.url", ifDenied, ifNotFound });
   }
-  const words = answer.quote(refusal.error);
+  const detail = answer.quote(refusal.error);
   switch (refusal.errorType) {
     case "timeout":
     case "canceled":
-      return { reason: "timeout", why: `it gave up: "${words}"; ask for less, or a shorter window` };
+      return { reason: "timeout", why: `it gave up: "${detail}"; ask for less, or a shorter window` };
     case "unauthorized":
-      return { reason: "denied", why: `it denied access: "${words}"; ${ifDenied}` };
+      return { reason: "denied", why: `it denied access: "${detail}"; ${ifDenied}` };
     case "not_found":
-      return { reason: "not-found", why: `it found nothing: "${words}"; check prometheus.url` };
+      return { reason: "not-found", why: `it found nothing: "${detail}"; check prometheus.url` };
     case "unavailable":
     case "internal":
-      return { reason: "server-error", why: `it failed: "${words}"; read its log` };
+      return { reason: "server-error", why: `it failed: "${detail}"; read its log` };
     default:
-      return { reason: "refused", why: `it refused the query: "${words}"; correct the step's query` };
+      return { reason: "refused", why: `it refused the query: "${detail}"; correct the step's query` };
   }
 }
 

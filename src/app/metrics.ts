@@ -135,16 +135,16 @@ function partOf({ id }: BrokenRunbook): string {
 }
 
 function reloadGauges(what: "config" | "runbooks" | "web_config", part: Reloaded): readonly SelfGauge[] {
-  const words = what.replace("_", " ");
+  const subject = what.replace("_", " ");
   return [
     {
       name: `sealwatch_${what}_last_reload_successful`,
-      help: `1 when the last reload of the ${words} was good; 0: the last good set is still in use.`,
+      help: `1 when the last reload of the ${subject} was good; 0: the last good set is still in use.`,
       read: () => Number(part.status().successful),
     },
     {
       name: `sealwatch_${what}_last_reload_success_timestamp_seconds`,
-      help: `When the ${words} in use were loaded, Unix time.`,
+      help: `When the ${subject} in use were loaded, Unix time.`,
       read: () => part.status().succeededAt / 1000,
     },
   ];

@@ -27,7 +27,7 @@ type Options = { readonly signal: AbortSignal; readonly destination?: string | u
 
 /** The `SnapshotPlace`s of all clusters, as the steps of runbooks use them. */
 export type SnapshotTarget = {
-  /** The destination in words; undefined if the cluster has no such one. */
+  /** Describes the destination; undefined if the cluster has no such one. */
   readonly describe: (cluster: string, destination?: string) => string | undefined;
   readonly check: (cluster: string, options: Options) => Promise<void>;
   readonly save: (

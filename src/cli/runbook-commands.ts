@@ -58,9 +58,9 @@ function addList(runbook: Command, { io, env, done }: Cli): void {
     .description("list the runbooks, or those that match the words; exit code 1 if there are none")
     .option("-c, --config <file>", "configuration with your runbooks (default: sealwatch.yaml, if it is there)")
     .addOption(jsonOption())
-    .action(async (words: readonly string[], options: Omit<ShowOptions, "full">) => {
+    .action(async (searchTerms: readonly string[], options: Omit<ShowOptions, "full">) => {
       const { runbookList } = await import("./subcommands/runbook-list.ts");
-      done(await runbookList(io, env, words, options));
+      done(await runbookList(io, env, searchTerms, options));
     });
 }
 

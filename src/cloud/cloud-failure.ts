@@ -1,4 +1,4 @@
-import { explainConnection, type ConnectionWords } from "../lib/connection-error.ts";
+import { explainConnection, type ConnectionHints } from "../lib/connection-error.ts";
 import { errorCode, FailureError, type FailureReason } from "../lib/failure.ts";
 import { Archived, NoSuchObject } from "./object-failures.ts";
 
@@ -7,7 +7,7 @@ export type Verdict = readonly [reason: FailureReason, why: string, advice: stri
 export const NO_SUCH_OBJECT: Verdict = ["not-found", "there is no such object", "check its name"];
 export const NAME_TAKEN: Verdict = ["refused", "there is an object of this name", "choose another name"];
 
-/** A failure that is already put into our own words. */
+/** A failure that already has our own explanation. */
 export class Judged extends Error {
   readonly verdict: Verdict;
 
@@ -21,14 +21,14 @@ export class Judged extends Error {
 /** An answer with an error's status. It keeps nothing else of the answer, which may repeat the credentials. */
 export class Refusal extends Error {
   readonly status: number;
-  /** The service's word for the error, such as `BlobNotFound`; empty if it gave none. */
-  readonly word: string;
+  /** The service's error code, such as `BlobNotFound`; empty if it gave none. */
+  readonly serviceCode: string;
 
-  constructor(status: number, word: unknown) {
+  constructor(status: number, code: unknown) {
     super(`status ${status}`);
     this.name = "Refusal";
     this.status = status;
-    this.word = typeof word === "string" && /^[A-Za-z][A-Za-z5]{2,59}$/u.test(word) ? word : "";
+    this.serviceCode = typeof code === "string" && /^[A-Za-z][A-Za-z5]{2,59}$/u.test(code) ? code : "";
   }
 }
 
@@ -91,8 +91,8 @@ function verdictOn(error: unknown, { signal, explain }: Attempt): Verdict {
   return known ?? ["invalid-answer", "the answer is not one of this service", WRONG_SERVER];
 }
 
-function verdictOnStatus({ status, word }: Refusal): Verdict {
-  const said = `the server said ${status} ${word}`.trim();
+function verdictOnStatus({ status, serviceCode }: Refusal): Verdict {
+  const said = `the server said ${status} ${serviceCode}`.trim();
   if (status === 401 || status === 403) return ["denied", said, "check the credentials and their rights"];
   if (status === 429 || status === 503) return ["rate-limited", said, "try again later, or raise `refresh`"];
   if (status === 408) return ["timeout", said, NETWORK];
@@ -114,7 +114,7 @@ const ADVICE = {
 const SILENCE: ReadonlySet<string> = new Set(["UND_ERR_HEADERS_TIMEOUT", "UND_ERR_BODY_TIMEOUT"]);
 
 /** Undefined if it was not the connection that failed. */
-export function verdictOnConnection(error: unknown, own: ConnectionWords["advice"] = {}): Verdict | undefined {
+export function verdictOnConnection(error: unknown, own: ConnectionHints["advice"] = {}): Verdict | undefined {
   // An SDK may give its wrapper a code of its own.
   const code = causesOf(error).map(errorCode).findLast(Boolean) ?? "";
   const { cause, why, advice } = explainConnection({ code }, { advice: { ...ADVICE, ...own } });

@@ -60,8 +60,8 @@ export type Send = (request: CloudRequest) => Promise<CloudAnswer>;
 type TransportOptions = {
   readonly limits: CloudLimits;
   readonly proxies: ProxyVariables | undefined;
-  /** Finds the service's word for the error in an answer. */
-  readonly wordOf: (answer: CloudAnswer) => unknown;
+  /** Finds the service's error code in a response. */
+  readonly errorCodeOf: (answer: CloudAnswer) => unknown;
 };
 
 /**
@@ -116,7 +116,7 @@ async function exchange(pool: Dispatcher, request: CloudRequest, options: Transp
   const answer = { status, headers, text: await readText(response.body, options.limits.bodyBytes) };
   if (status < 300 || (status === RESUME_INCOMPLETE && "content-range" in request.headers)) return answer;
   if (status === 401 && request.expectsChallenge === true) return answer;
-  throw new Refusal(status, options.wordOf(answer));
+  throw new Refusal(status, options.errorCodeOf(answer));
 }
 
 function asksForRange({ headers }: CloudRequest): boolean {

@@ -118,7 +118,7 @@ function loginFailure(error: unknown): Judged {
   };
   const { status, data } = response ?? {};
   if (status !== undefined) {
-    const word = typeof data?.error === "string" && /^[a-z_]{1,30}$/u.test(data.error) ? ` ${data.error}` : "";
+    const codeSuffix = typeof data?.error === "string" && /^[a-z_]{1,30}$/u.test(data.error) ? ` ${data.error}` : "";
     if (status === 429 || status >= 500)
       return new Judged(
         status === 429 ? "rate-limited" : "server-error",
@@ -126,7 +126,7 @@ function loginFailure(error: unknown): Judged {
         "try again",
       );
     const advice = "check that the key or the identity still exists, and this machine's clock";
-    return new Judged("denied", `the login was refused (${status}${word})`, advice);
+    return new Judged("denied", `the login was refused (${status}${codeSuffix})`, advice);
   }
   const connection = code === "ENOENT" || code === "EACCES" ? undefined : verdictOnConnection(error);
   if (connection !== undefined)

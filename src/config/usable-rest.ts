@@ -198,7 +198,7 @@ function keptIndex(nth: number, isRemoved: (index: number) => boolean): number {
   return index;
 }
 
-const WORDS: Readonly<Record<string, string>> = {
+const ITEM_LABELS: Readonly<Record<string, string>> = {
   clusters: "cluster",
   probes: "probe",
   schedule: "schedule",
@@ -215,8 +215,8 @@ function nameOf(path: DocumentPath, whole: unknown, removed: readonly DocumentPa
   };
   if (["backups", "kmsKeys", "clients"].includes(third ?? ""))
     return { part: `${clusterPart(path, named(path))} of cluster ${named(path.slice(0, 2))}`, section };
-  const word = path.length === 2 && first !== undefined ? WORDS[first] : undefined;
-  if (word === undefined) {
+  const label = path.length === 2 && first !== undefined ? ITEM_LABELS[first] : undefined;
+  if (label === undefined) {
     const value = valueAt(whole, path);
     const isItem = section === "exporter.collectors" && typeof value === "string";
     return { part: isItem ? `collector ${redact(value).slice(0, 60)}` : path.map(String).join("."), section };
@@ -225,7 +225,7 @@ function nameOf(path: DocumentPath, whole: unknown, removed: readonly DocumentPa
   // If two items share a name, the first one is in use, so say which one was left out.
   const others = valueAt(without(whole, removed), [first ?? ""]);
   const isTwice = Array.isArray(others) && others.some((each) => valueAt(each, ["name"]) === name);
-  const part = `${word} ${name}${isTwice ? ` (item ${Number(second) + 1})` : ""}`;
+  const part = `${label} ${name}${isTwice ? ` (item ${Number(second) + 1})` : ""}`;
   return { part, section, ...(first === "clusters" && { cluster: name }) };
 }
 

@@ -2,7 +2,7 @@ import type { BackupListing } from "../backup/listing.ts";
 import type { BackupState, BackupWatch } from "../backup/watch.ts";
 import type { Timestamp } from "../lib/clock.ts";
 import { formatDuration } from "../lib/duration.ts";
-import { isDrillOverdue, describeLastDrill, describeUnfinished, describeVerification } from "./backup-words.ts";
+import { isDrillOverdue, describeLastDrill, describeUnfinished, describeVerification } from "./describe-backup.ts";
 import { foundIn } from "./facts/backups.ts";
 import { whyBroken } from "./problems/broken-backup.ts";
 

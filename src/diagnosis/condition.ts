@@ -1,7 +1,7 @@
 import type { Judgement } from "./judge.ts";
 import { isLed } from "./lead.ts";
 
-/** The first word about a cluster, on every surface. */
+/** A cluster's overall condition, which every interface shows first. */
 export type Condition = "Healthy" | "Degraded" | "Down" | "Unknown";
 
 type Signs = {

@@ -194,8 +194,8 @@ function whyNotRead({ only, collector }: Fact<unknown>, { look, collectors }: Fa
 }
 
 function ifTooOld({ since = "" }: Fact<unknown>, { nodes }: Look, { reason }: Failure): Reading<never> | undefined {
-  const { word } = nodes.find((node) => node.word?.state === "active") ?? nodes[0] ?? {};
-  const [first, runs] = [parseVersion(since), parseVersion(word?.health?.version ?? "")];
+  const { status } = nodes.find((node) => node.status?.state === "active") ?? nodes[0] ?? {};
+  const [first, runs] = [parseVersion(since), parseVersion(status?.health?.version ?? "")];
   if (reason !== "not-found" || first === undefined || runs === undefined || compareVersions(runs, first) >= 0)
     return undefined;
   return { unknown: notRead("this version does not report it"), reason: "not-reported" };
@@ -210,12 +210,12 @@ function notRead(message: string): Failure {
 }
 
 function isOnDrSecondary({ nodes }: Look): boolean {
-  return nodes.some(({ kin, word }) => kin === "ours" && isDrSecondary(word?.health));
+  return nodes.some(({ kin, status }) => kin === "ours" && isDrSecondary(status?.health));
 }
 
 /** The products are told apart by the keys in their `sys/health`. */
 function isOther(product: "vault" | "openbao", { nodes }: Look): boolean {
-  const health = nodes.find(({ word }) => word?.health !== undefined)?.word?.health;
+  const health = nodes.find(({ status }) => status?.health !== undefined)?.status?.health;
   return health !== undefined && health.hasVaultOnlyKeys !== (product === "vault");
 }
 

@@ -30,9 +30,10 @@ export async function withLead(reads: Reads, look: Look): Promise<Look & { reado
   if (contact === "silent") return { ...look, lead: await askThroughStandbys(reads, look, lead) };
   if (contact !== "closed" && contact !== "unreached") return { ...look, lead };
   const check = async (view: NodeView): Promise<NodeView> => {
-    if (view.contact !== "answers" || view.word.health === undefined || !lead.hearing.includes(view.name)) return view;
+    if (view.contact !== "answers" || view.status.health === undefined || !lead.hearing.includes(view.name))
+      return view;
     if (await reachesLeader(reads.cluster.node(view.name), callBudget(reads, 0.1))) return view;
-    return { ...view, word: { ...view.word, health: { ...view.word.health, haConnectionHealthy: false } } };
+    return { ...view, status: { ...view.status, health: { ...view.status.health, haConnectionHealthy: false } } };
   };
   const nodes = await Promise.all(look.nodes.map(check));
   return { ...look, nodes, lead: findLead(nodes, look.entry) };
@@ -70,7 +71,7 @@ async function askThrough(reads: Reads, standby: VaultNode): Promise<Named["thro
 /** A frozen leader can be replaced while we wait for it. The answer through a standby is then its successor's. */
 async function hasNewLeader(reads: Reads, standby: VaultNode, before: NodeView | undefined): Promise<boolean> {
   const now = await standby.leader(callBudget(reads, 0.1)).catch(() => undefined);
-  const named = before?.word?.leader;
+  const named = before?.status?.leader;
   if (now === undefined || named === undefined) return false;
   // All nodes may share one `api_addr`, that of their load balancer.
   return now.leaderAddress !== named.leaderAddress || now.leaderClusterAddress !== named.leaderClusterAddress;

@@ -19,7 +19,7 @@ export function isAlwaysAllowed({ kind, outage, despite }: Instruction): boolean
 }
 
 /**
- * Why a person must not carry out this instruction now, in words that follow "Do not stop vault-0:". What the work
+ * Why a person must not carry out this instruction now, as text that follows "Do not stop vault-0:". What the work
  * itself does to its nodes is no reason.
  */
 export function objectToInstruction(whole: Judgement, asked: Asked): string | undefined {
@@ -34,7 +34,7 @@ function objectToNonMembers(judgement: Judgement, { kind, nodes, outage, despite
     return undefined;
   const named = nodes.length === 0 && kind === "unseal" ? judgement.topology.nonMembers : nodes;
   return named
-    .filter((name) => viewOf(judgement.nodes, name)?.word?.state !== "uninitialized")
+    .filter((name) => viewOf(judgement.nodes, name)?.status?.state !== "uninitialized")
     .filter((name) => !(kind === "unseal" && named.length === 1 && mayBeJoining(judgement, name)))
     .map((name) => objectToOldData(judgement, name))
     .find((why) => why !== undefined);
@@ -60,21 +60,22 @@ function objectToKind(judgement: Judgement, asked: Asked): string | undefined {
 /** A rebuild initialises an empty node, and then unseals it. */
 function objectToUnseal(judgement: Judgement, { nodes, outage }: Asked): string | undefined {
   const relevant = without(judgement, ({ traits }) => outage && traits?.expectedDuring === "rebuild");
-  return inWords(forbidding(relevant, "unseal", nodes));
+  return describeWorst(forbidding(relevant, "unseal", nodes));
 }
 
 function forbidding(judgement: Judgement, remedy: Remedy, nodes: readonly string[]): readonly Objection[] {
   return (nodes.length === 0 ? [undefined] : nodes).flatMap((node) => objectionsTo(judgement, remedy, node));
 }
 
-function inWords([worst]: readonly Objection[]): string | undefined {
+function describeWorst([worst]: readonly Objection[]): string | undefined {
   return worst && (worst.name === ON_PURPOSE ? worst.says : `${worst.why}. ${worst.says}`);
 }
 
 /** With auto-unseal, a start unseals. */
 function objectToStart(judgement: Judgement, { nodes }: Asked): string | undefined {
-  if (judgement.nodes.some(({ word }) => word?.seal?.type === "shamir" && !word.seal.recoverySeal)) return undefined;
-  return inWords(forbidding(judgement, "unseal", nodes).filter(({ name }) => name === ON_PURPOSE));
+  if (judgement.nodes.some(({ status }) => status?.seal?.type === "shamir" && !status.seal.recoverySeal))
+    return undefined;
+  return describeWorst(forbidding(judgement, "unseal", nodes).filter(({ name }) => name === ON_PURPOSE));
 }
 
 /** A node that is down already costs nothing more, and the rest of the instruction brings it back. */
@@ -82,7 +83,7 @@ function objectToStop(judgement: Judgement, { nodes, outage }: Asked): string | 
   const named = nodes.length === 0 && outage ? judgement.nodes.map(({ name }) => name) : nodes;
   const running = named.filter((name) => !isDown(judgement, name));
   if (named.length > 0 && running.length === 0) return undefined;
-  return inWords(againstRestart(judgement, running)) ?? (outage ? undefined : objectToLoss(judgement, running));
+  return describeWorst(againstRestart(judgement, running)) ?? (outage ? undefined : objectToLoss(judgement, running));
 }
 
 /** An accepted outage waives none of these. */
@@ -95,7 +96,7 @@ function againstRestart(judgement: Judgement, nodes: readonly string[]): readonl
 function isDown({ nodes, lead, topology }: Judgement, name: string): boolean {
   const view = viewOf(nodes, name);
   if (view === undefined || topology.entry?.hidesNodes === true) return false;
-  if (view.contact === "answers") return !isUnsealed(view.word.state);
+  if (view.contact === "answers") return !isUnsealed(view.status.state);
   if (view.contact !== "unreached") return view.contact === "closed";
   return lead.by === "nobody" || topology.seats.some((seat) => seat.name === name && seat.health === "lost");
 }
@@ -145,13 +146,13 @@ function objectToWipe(judgement: Judgement, asked: Asked): string | undefined {
   const { cluster, lead, nodes: views } = judgement;
   const named = asked.nodes.length === 0 ? views.map(({ name }) => name) : asked.nodes;
   if (asked.outage) {
-    const open = views.find((view) => named.includes(view.name) && isUnsealed(view.word?.state));
+    const open = views.find((view) => named.includes(view.name) && isUnsealed(view.status?.state));
     if (open !== undefined) return `${open.name} is still running and unsealed.`;
     // The rebuild that follows must be able to start and unseal them.
     const seals = forbidding(judgement, "unseal", named).filter(({ name }) => name === ON_PURPOSE);
-    return inWords([...seals, ...againstRestart(judgement, named)]);
+    return describeWorst([...seals, ...againstRestart(judgement, named)]);
   }
-  const nodes = named.filter((name) => viewOf(views, name)?.word?.state !== "uninitialized");
+  const nodes = named.filter((name) => viewOf(views, name)?.status?.state !== "uninitialized");
   if (named.length > 0 && nodes.length === 0) return undefined;
   if (!isLed(lead))
     return `${cluster} has no known leader, so this data may be needed. Bring the other nodes back first.`;
@@ -162,7 +163,9 @@ function objectToWipe(judgement: Judgement, asked: Asked): string | undefined {
   const loss = members.length === 0 ? undefined : objectToLoss(judgement, members);
   const known = nodes.filter((name) => !hasLeft(judgement, name));
   return (
-    inWords(problems) ?? loss ?? (known.length === 0 ? undefined : objectToStop(judgement, { ...asked, nodes: known }))
+    describeWorst(problems) ??
+    loss ??
+    (known.length === 0 ? undefined : objectToStop(judgement, { ...asked, nodes: known }))
   );
 }
 
@@ -191,8 +194,8 @@ function objectToRecovery(judgement: Judgement, { nodes: survivors, begun }: Ask
     ? without(apartFrom(judgement, survivors), ({ traits }) => traits?.isQuorumSealed === true)
     : judgement;
   const problems = forbidding(relevant, "peers.json", []);
-  if (begun) return inWords(problems);
+  if (begun) return describeWorst(problems);
   if (isLed(lead)) return `${lead.node} is active, so the quorum is there.`;
   const needless = objectToPeersJson(topology) ?? (topology.recovery === "none" ? "a quorum is unsealed" : undefined);
-  return needless === undefined ? inWords(problems) : `${needless}.`;
+  return needless === undefined ? describeWorst(problems) : `${needless}.`;
 }

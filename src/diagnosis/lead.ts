@@ -42,9 +42,9 @@ export function findLead(nodes: readonly NodeView[], entry?: Look["entry"]): Lea
   const [leader, ...others] = rankLeaders(own.map(answersOf));
   const rivals = others.map(({ node }) => node.name);
   if (leader !== undefined) return { by: "itself", node: leader.node.name, since: leadsSince(leader), rivals };
-  const way = own.find(({ word }) => word?.leader?.forwards === true);
+  const way = own.find(({ status }) => status?.leader?.forwards === true);
   if (way !== undefined)
-    return { by: "others", node: way.word?.leader?.leaderAddress ?? "", naming: [way.name], hearing: [way.name] };
+    return { by: "others", node: way.status?.leader?.leaderAddress ?? "", naming: [way.name], hearing: [way.name] };
   return (
     findNamed(own) ?? {
       by: entry?.hidesNodes !== true && areMostHeard(own) && !mayLeadSlowly(own) ? "nobody" : "unknown",
@@ -67,24 +67,24 @@ export function viewOf(nodes: readonly NodeView[], name: string): NodeView | und
 }
 
 function answersOf(node: NodeView): LeadAnswers {
-  return { node, leader: node.word?.leader, health: node.word?.health, refusals: node.refusals };
+  return { node, leader: node.status?.leader, health: node.status?.health, refusals: node.refusals };
 }
 
 /**
  * The leader that standbys name. HashiCorp's keep naming a dead leader, so a node that is not running does not count.
  */
 function findNamed(nodes: readonly NodeView[]): Lead | undefined {
-  const words = nodes.flatMap((node) => {
+  const claims = nodes.flatMap((node) => {
     const named = leaderNamed(answersOf(node), nodes.map(answersOf));
     return named === undefined ? [] : [{ by: node.name, named: named.name ?? named.address, hears: hearsLeader(node) }];
   });
-  const hearing = words.filter(({ hears: isHeard }) => isHeard);
-  const [first] = hearing.length > 0 ? hearing : words;
-  if (first === undefined || words.some(({ named, hears: isHeard }) => named !== first.named && isHeard))
+  const hearing = claims.filter(({ hears: isHeard }) => isHeard);
+  const [first] = hearing.length > 0 ? hearing : claims;
+  if (first === undefined || claims.some(({ named, hears: isHeard }) => named !== first.named && isHeard))
     return undefined;
   const contact = viewOf(nodes, first.named)?.contact;
   if (contact === "answers" || (hearing.length === 0 && !mayLeadUnheard(contact, nodes))) return undefined;
-  const naming = words.filter(({ named }) => named === first.named).map(({ by }) => by);
+  const naming = claims.filter(({ named }) => named === first.named).map(({ by }) => by);
   return { by: "others", node: first.named, naming, hearing: hearing.map(({ by }) => by) };
 }
 
@@ -93,22 +93,22 @@ function findNamed(nodes: readonly NodeView[]): Lead | undefined {
  * possible.
  */
 function mayLeadUnheard(contact: NodeView["contact"] | undefined, nodes: readonly NodeView[]): boolean {
-  if (contact === "unreached") return nodes.every(({ word }) => word?.health?.haConnectionHealthy === undefined);
+  if (contact === "unreached") return nodes.every(({ status }) => status?.health?.haConnectionHealthy === undefined);
   return contact === "silent" || contact === "refuses-us";
 }
 
 /** Whether a standby has just heard the leader: by a forwarded call, or by the heartbeat that Vault reports. */
-export function hearsLeader({ word }: NodeView): boolean {
-  const { haConnectionHealthy, heartbeatAgeMs = 0 } = word?.health ?? {};
-  return word?.leader?.forwards === true || (haConnectionHealthy === true && heartbeatAgeMs < MAX_HEARTBEAT_AGE_MS);
+export function hearsLeader({ status }: NodeView): boolean {
+  const { haConnectionHealthy, heartbeatAgeMs = 0 } = status?.health ?? {};
+  return status?.leader?.forwards === true || (haConnectionHealthy === true && heartbeatAgeMs < MAX_HEARTBEAT_AGE_MS);
 }
 
 /** `sys/leader` timed out on the active node, whose standbys still hear it, or on every unsealed node. */
 function mayLeadSlowly(nodes: readonly NodeView[]): boolean {
   const timedOut = ({ refusals }: NodeView): boolean =>
     refusals.some(({ path, reason }) => path === "sys/leader" && reason === "timeout");
-  const standbys = nodes.filter(({ word }) => word?.state === "standby");
-  const mayBeActive = nodes.some((node) => timedOut(node) && node.word?.state !== "standby");
+  const standbys = nodes.filter(({ status }) => status?.state === "standby");
+  const mayBeActive = nodes.some((node) => timedOut(node) && node.status?.state !== "standby");
   return mayBeActive && standbys.length > 0 && standbys.every((node) => timedOut(node) || hearsLeader(node));
 }
 

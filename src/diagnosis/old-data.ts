@@ -25,8 +25,8 @@ export function objectToOldData(
  * of the doubt unless it could elect a leader together with another node that has old data.
  */
 export function mayBeJoining({ topology, lead, nodes, raftHistory }: Judgement, node: string): boolean {
-  const { word } = viewOf(nodes, node) ?? {};
-  if (word?.state !== "sealed" || word.seal?.type !== "shamir") return false;
+  const { status } = viewOf(nodes, node) ?? {};
+  if (status?.state !== "sealed" || status.seal?.type !== "shamir") return false;
   if (!isLed(lead) || !topology.nonMembers.includes(node)) return false;
   const wasMember = (name: string): boolean =>
     raftHistory?.nonMembers.some((each) => each.name === name && each.listedAt !== undefined) === true;

@@ -16,7 +16,7 @@ import type { NodeProbe, Refusal } from "./probe-nodes.ts";
 type Kin = "ours" | "stranger" | "disputed" | "unsaid";
 
 /** What a node says about itself. `health`, `seal` and `leader` are undefined if that request failed. */
-export type Word = {
+export type NodeStatus = {
   readonly state: ReportedState;
   /** Empty when the listener hides it. */
   readonly version: string;
@@ -46,10 +46,10 @@ export type NodeView = {
   readonly clockSkewSeconds: number | undefined;
   readonly refusals: readonly Refusal[];
 } & (
-  | { readonly contact: "answers"; readonly word: Word }
+  | { readonly contact: "answers"; readonly status: NodeStatus }
   | {
       readonly contact: Silence;
-      readonly word?: never;
+      readonly status?: never;
       readonly why: Failure;
       /** It reports its raft index but not its health, as OpenBao does during a seal migration. */
       readonly followsRaft?: true;
@@ -122,8 +122,8 @@ export function viewNode(probe: NodeProbe, kin: Kin): NodeView {
   const { node, listener, clockSkewSeconds, refusals } = probe;
   const { name, address, raftNodeId, pod } = node;
   const seen = { name, address, raftNodeId, pod, kin, certificate: listener?.certificate, clockSkewSeconds, refusals };
-  const word = wordOf(probe);
-  if (word !== undefined) return { ...seen, contact: "answers", word };
+  const status = statusOf(probe);
+  if (status !== undefined) return { ...seen, contact: "answers", status };
   const why = refusals[0] ?? { reason: "unreachable", retryable: true, message: `${name} was not asked` };
   const silent = { ...seen, contact: silenceOf(probe), why };
   if (why.reason !== "server-error") return silent;
@@ -131,7 +131,7 @@ export function viewNode(probe: NodeProbe, kin: Kin): NodeView {
   return refusals.some(({ reason }) => reason === "sealed") ? { ...silent, sealedItself: true } : silent;
 }
 
-function wordOf(probe: NodeProbe): Word | undefined {
+function statusOf(probe: NodeProbe): NodeStatus | undefined {
   const { state, health, seal, leader, refusals } = probe;
   // While OpenBao takes over, it answers `sys/health` as a standby and lets every other request hang.
   const hangs = ["sys/seal-status", "sys/leader"].every((path) =>
@@ -175,13 +175,13 @@ export function maskForeignNodes(cluster: VaultCluster, probes: readonly NodePro
 }
 
 function masked({ node, askedAt }: NodeProbe, failure: Failure): NodeProbe {
-  const words = { health: undefined, seal: undefined, leader: undefined, listener: undefined };
+  const responses = { health: undefined, seal: undefined, leader: undefined, listener: undefined };
   const measures = { healthMs: undefined, clockSkewSeconds: undefined };
-  return { node, state: "unreachable", ...words, askedAt, ...measures, failure, refusals: [] };
+  return { node, state: "unreachable", ...responses, askedAt, ...measures, failure, refusals: [] };
 }
 
 /** The storage type, if a node says it. */
 export function storageOf(nodes: readonly NodeView[]): string | undefined {
-  const types = nodes.flatMap(({ kin, word }) => (kin === "stranger" ? [] : (word?.seal?.storageType ?? [])));
+  const types = nodes.flatMap(({ kin, status }) => (kin === "stranger" ? [] : (status?.seal?.storageType ?? [])));
   return types.find((type) => type !== "");
 }

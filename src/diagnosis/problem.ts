@@ -13,7 +13,7 @@ import type { RaftHistory } from "./raft-history.ts";
 export { REMEDIES, type Remedy };
 
 /** Each remedy as it appears in a sentence such as "no restart now". */
-export const REMEDY_WORDS: Readonly<Record<Remedy, string>> = {
+export const REMEDY_LABELS: Readonly<Record<Remedy, string>> = {
   "step-down": "step-down",
   restart: "restart",
   remove: "removal from raft",
@@ -92,7 +92,7 @@ export type Problem = {
   /** The alert that reports it; absent if it is not urgent. */
   readonly alert?: string;
   /**
-   * The alert's rule reads a collector's metrics, with labels and words of its own. It may be tuned or hold older
+   * The alert's rule reads a collector's metrics, with labels and texts of its own. It may be tuned or hold older
    * values, so the problem's absence does not refute the alert.
    */
   readonly hasOwnRule?: true;

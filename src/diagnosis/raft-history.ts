@@ -66,14 +66,14 @@ export function followRaftHistory(seen: HistoryInput): RaftHistory {
 function wasRestored({ lead, nodes }: HistoryInput, { leader }: RaftHistory): boolean {
   if (leader === undefined || lead.by === "itself") return false;
   const indexOf = (name: string): number => {
-    const { raftCommittedIndex = 0, raftAppliedIndex = 0 } = viewOf(nodes, name)?.word?.leader ?? {};
+    const { raftCommittedIndex = 0, raftAppliedIndex = 0 } = viewOf(nodes, name)?.status?.leader ?? {};
     return Math.max(raftCommittedIndex, raftAppliedIndex);
   };
   return indexOf(leader.name) > 0 && nodes.every(({ name }) => indexOf(name) < leader.index);
 }
 
 function withLeader(before: RaftHistory, leader: NodeView, seen: HistoryInput): RaftHistory {
-  const index = leader.word?.leader?.raftAppliedIndex;
+  const index = leader.status?.leader?.raftAppliedIndex;
   const listed = "value" in seen.facts.members ? withMembers(before, seen.facts.members, seen) : undefined;
   const nonMembers = listed?.nonMembers ?? before.nonMembers.filter(({ name }) => !replicates(seen, name, before));
   return {
@@ -112,10 +112,10 @@ export function findNonMembers(
   known: readonly NonMember[],
 ): readonly string[] {
   if (members.length === 0) return [];
-  const active = nodes.find(({ kin, word }) => kin !== "stranger" && word?.state === "active")?.name;
+  const active = nodes.find(({ kin, status }) => kin !== "stranger" && status?.state === "active")?.name;
   const listed = members.map(({ node, leader }) => node ?? (leader ? active : undefined));
   const candidates = listed.includes(undefined)
-    ? known.filter(({ name }) => viewOf(nodes, name)?.word?.leader === undefined)
+    ? known.filter(({ name }) => viewOf(nodes, name)?.status?.leader === undefined)
     : [...nodes, ...known];
   return [...new Set(candidates.map(({ name }) => name))].filter((name) => !listed.includes(name));
 }

@@ -80,7 +80,7 @@ function findNodeAheadOfQuorum({ lead, nodes, at, facts }: Observation): Rollbac
   const voters = "value" in facts.members ? facts.members.value.filter(({ voter }) => voter) : nodes;
   const newest = Math.max(...followers.map(newestIndex));
   const holders = ours
-    .map(({ name, word }) => ({ name, index: word?.leader?.raftAppliedIndex ?? 0 }))
+    .map(({ name, status }) => ({ name, index: status?.leader?.raftAppliedIndex ?? 0 }))
     .filter(({ name, index }) => index > newest && followers.every((node) => node.name !== name));
   if (followers.length < quorum(voters.length) || holders.length === 0) return undefined;
   return { at, holders, staleNodes: followers.map(({ name }) => name) };
@@ -94,8 +94,8 @@ export function followRollback(seen: Observation, rollback: Rollback): Rollback 
   const { lead, nodes, at } = seen;
   const leader = soleLeader({ lead, nodes });
   const holders = rollback.holders.filter(({ name, index }) => {
-    const { word } = viewOf(nodes, name) ?? {};
-    const isEmptied = word?.state === "uninitialized" || (word?.leader?.raftAppliedIndex ?? Infinity) < index;
+    const { status } = viewOf(nodes, name) ?? {};
+    const isEmptied = status?.state === "uninitialized" || (status?.leader?.raftAppliedIndex ?? Infinity) < index;
     return !isEmptied && !(leader !== undefined && isUnlisted(seen, name));
   });
   if (holders.length === 0) return undefined;
@@ -117,11 +117,11 @@ export function soleLeader({ lead, nodes }: Pick<Observation, "lead" | "nodes">)
 }
 
 /** A node that does not report it is never taken to be behind. */
-function newestIndex({ word }: NodeView): number {
-  return word?.leader?.raftCommittedIndex ?? Infinity;
+function newestIndex({ status }: NodeView): number {
+  return status?.leader?.raftCommittedIndex ?? Infinity;
 }
 
 function follows(node: NodeView | undefined, leader: NodeView): boolean {
-  const address = node?.word?.leader?.leaderClusterAddress ?? "";
-  return address !== "" && address === leader.word?.leader?.leaderClusterAddress;
+  const address = node?.status?.leader?.leaderClusterAddress ?? "";
+  return address !== "" && address === leader.status?.leader?.leaderClusterAddress;
 }

@@ -107,7 +107,7 @@ function keepsData({ orders }: Order): boolean {
 function targetsOf({ nodes }: Judgement, { at, found }: Given): readonly string[] {
   if (at === undefined) return found.node === undefined ? [] : [found.node];
   return nodes
-    .filter((view) => at !== "closed-nodes" || (!isOpen(view) && view.word?.state !== "removed"))
+    .filter((view) => at !== "closed-nodes" || (!isOpen(view) && view.status?.state !== "removed"))
     .map(({ name }) => name);
 }
 

@@ -9,8 +9,8 @@ import { isLed } from "./lead.ts";
 import type { NodeState } from "./node-state.ts";
 import { objectToOldData } from "./old-data.ts";
 import { ON_PURPOSE, upgradeSentence } from "./on-purpose.ts";
-import type { NodeView, Silence, Word } from "./picture.ts";
-import { REMEDY_WORDS } from "./problem.ts";
+import type { NodeView, Silence, NodeStatus } from "./picture.ts";
+import { REMEDY_LABELS } from "./problem.ts";
 import { PROBLEMS } from "./problems/index.ts";
 import { bansOf, listProhibitions, prohibitions, type Prohibition } from "./prohibitions.ts";
 
@@ -103,7 +103,7 @@ export function buildStatusView(judgement: Judgement): ClusterStatusView {
     cluster,
     at,
     condition,
-    state: isServing ? servingWords(condition, problems.length + firing.filter(isWarning).length) : condition,
+    state: isServing ? formatServingState(condition, problems.length + firing.filter(isWarning).length) : condition,
     serves: isServing,
     problems: problems.map((problem) => buildProblemView(problem, at)),
     doNot: prohibitions(present),
@@ -174,7 +174,7 @@ function isWarning({ severity, isOver }: AlertView): boolean {
   return !isOver && severity !== "info" && severity !== "none";
 }
 
-function servingWords(condition: Condition, warnings: number): string {
+function formatServingState(condition: Condition, warnings: number): string {
   const state = condition === "Unknown" ? "Unknown (up, but not fully checked)" : condition;
   return warnings === 0 ? state : `${state}, ${warnings} ${warnings === 1 ? "warning" : "warnings"}`;
 }
@@ -230,13 +230,13 @@ function buildNodeView({ name, address, kin, ...view }: NodeView): NodeStatusVie
       version: "",
       detail: view.why.message,
     };
-  const { word } = view;
-  const { state } = word;
-  const detail = kin === "stranger" ? "belongs to another cluster" : detailOf(word);
-  return { name, address, state, word: state, version: word.version, detail };
+  const { status } = view;
+  const { state } = status;
+  const detail = kin === "stranger" ? "belongs to another cluster" : detailOf(status);
+  return { name, address, state, word: state, version: status.version, detail };
 }
 
-function detailOf({ state, seal }: Word): string {
+function detailOf({ state, seal }: NodeStatus): string {
   if (state === "uninitialized") return "has no data: empty or wrong volume?";
   if (state === "removed") return "was removed from the cluster: key shares do not help";
   if (state === "unsealed") return "does not report whether it is active";
@@ -276,9 +276,9 @@ export function onThisStorage(
 }
 
 /** What must not be done while these problems last, and why; empty if nothing is forbidden. */
-export function forbiddenWords(problems: readonly FoundProblem[]): string {
+export function describeForbiddenRemedies(problems: readonly FoundProblem[]): string {
   const each = problems.flatMap((problem) =>
-    bansOf(problem).map(({ remedy, why, except }) => `${REMEDY_WORDS[remedy]}${except}, because ${why}`),
+    bansOf(problem).map(({ remedy, why, except }) => `${REMEDY_LABELS[remedy]}${except}, because ${why}`),
   );
   return [...new Set(each)].join("; ");
 }

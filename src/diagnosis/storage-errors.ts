@@ -37,7 +37,7 @@ export function findStorageErrors(seen: Seen): StorageErrors {
   const works = (node: NodeView): boolean =>
     (isOnlySlow || !waits(node)) &&
     failing.every((each) => each.node !== node.name) &&
-    !(hangs && node.word?.state === "active");
+    !(hangs && node.status?.state === "active");
   const onlyTimeouts = asked.every((node) => errorOf(node, storage !== undefined) === undefined);
   return { failing, isOutage: failing.length > 0 && !asked.some(works), onlyTimeouts };
 }
@@ -63,8 +63,8 @@ export function withWorkingStorage(seen: Seen): readonly NodeView[] {
   );
 }
 
-function usesStorage({ kin, contact, word }: NodeView): boolean {
-  return kin !== "stranger" && contact !== "closed" && contact !== "unreached" && word?.state !== "sealed";
+function usesStorage({ kin, contact, status }: NodeView): boolean {
+  return kin !== "stranger" && contact !== "closed" && contact !== "unreached" && status?.state !== "sealed";
 }
 
 function waits({ refusals }: NodeView): boolean {

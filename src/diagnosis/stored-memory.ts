@@ -115,8 +115,22 @@ const Stored = z.object({
   since: z.record(z.string(), z.number()),
 });
 
+/** Fields of a load balancer's `NodeView` that have another name in the store. */
+const TO_STORED: ReadonlyMap<string, string> = new Map(Object.entries({ status: "word" }));
+const FROM_STORED: ReadonlyMap<string, string> = new Map([...TO_STORED].map(([field, stored]) => [stored, field]));
+
+function renameBalancerFields(memory: Memory, names: ReadonlyMap<string, string>): Memory {
+  const { balancers } = memory.last;
+  if (balancers === undefined) return memory;
+  const value = balancers.value.map(
+    (view) =>
+      Object.fromEntries(Object.entries(view).map(([name, field]) => [names.get(name) ?? name, field])) as typeof view,
+  );
+  return { ...memory, last: { ...memory.last, balancers: { ...balancers, value } } };
+}
+
 export function writeMemory(memory: Memory, version: string): string {
-  return JSON.stringify({ version, ...memory });
+  return JSON.stringify({ version, ...renameBalancerFields(memory, TO_STORED) });
 }
 
 const Member = z.looseObject({
@@ -143,7 +157,7 @@ const LASTING: ReadonlyMap<string, z.ZodType> = new Map(
 export function readMemory(text: string, version: string): Memory | undefined {
   try {
     const { version: writer, ...memory } = Stored.parse(JSON.parse(text));
-    if (writer === version) return memory;
+    if (writer === version) return renameBalancerFields(memory, FROM_STORED);
     const lasting = Object.entries(memory.last).filter(
       ([name, { value }]) => LASTING.get(name)?.safeParse(value).success === true,
     );

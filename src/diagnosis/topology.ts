@@ -86,7 +86,7 @@ export function topologyOf(seen: Seen): Topology {
 
 function nonMembersOf({ nodes, members = [], isCurrent, history }: TopologySources): readonly string[] {
   const known = history?.nonMembers ?? [];
-  const hasOneLeader = nodes.filter(({ word }) => word?.state === "active").length === 1;
+  const hasOneLeader = nodes.filter(({ status }) => status?.state === "active").length === 1;
   const isTrusted = isCurrent && hasOneLeader && history?.rollback === undefined;
   const names = isTrusted ? findNonMembers(nodes, members, known) : known.map(({ name }) => name);
   return nodes.map(({ name }) => name).filter((name) => names.includes(name));
@@ -95,7 +95,7 @@ function nonMembersOf({ nodes, members = [], isCurrent, history }: TopologySourc
 /** With `ha_storage`, raft chooses the leader while the data is elsewhere. */
 function haOf({ storage, members, nodes, entry }: TopologySources): Topology["ha"] {
   if (members === undefined ? (storage ?? "raft") === "raft" : members.length > 0 || storage === "raft") return "raft";
-  const said = nodes.find(({ word }) => word?.leader !== undefined)?.word?.leader?.haEnabled;
+  const said = nodes.find(({ status }) => status?.leader !== undefined)?.status?.leader?.haEnabled;
   return (said ?? (nodes.length > 1 || entry !== undefined)) ? "lock" : "none";
 }
 
@@ -126,7 +126,7 @@ function seatState(node: NodeView | undefined): Seat["state"] {
   if (node.kin === "stranger") return "foreign";
   if (node.contact === "closed") return "stopped";
   if (node.contact !== "answers") return node.followsRaft === true ? "unsealed" : "unreachable";
-  return withoutRole(node.word.state);
+  return withoutRole(node.status.state);
 }
 
 function recoveryOf(seats: readonly Seat[], needed: number): Recovery {

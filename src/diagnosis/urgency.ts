@@ -59,7 +59,7 @@ export function followOnsets({ at, nodes, problems, lead }: Judgement, before: O
   };
 }
 
-/** True if a card waits only for a second opinion, or for autopilot's current word on a node that is away. */
+/** True if a card waits only for confirmation, or for autopilot's current report on a node that is unavailable. */
 export function needsFreshLook({ away, hasSuspicion }: Onsets, now: Timestamp): boolean {
   return hasSuspicion || [...away.values()].some((since) => now - since >= CONFIRMED_MS && now - since < AUTOPILOT_MS);
 }

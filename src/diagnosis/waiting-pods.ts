@@ -19,7 +19,7 @@ export function findWaitingPods(
     })
     .toSorted((left, right) => left.ordinal - right.ordinal);
   const last = ordered.findLastIndex(({ name, node }) => pods.existing?.includes(name) ?? showsLife(node));
-  const sealed = ordered.slice(0, last + 1).find(({ node }) => node?.word?.state === "sealed");
+  const sealed = ordered.slice(0, last + 1).find(({ node }) => node?.status?.state === "sealed");
   const waiting = ordered.slice(last + 1).map(({ name }) => name);
   return sealed === undefined || waiting.length === 0 ? undefined : { sealed: sealed.name, waiting };
 }

@@ -26,7 +26,7 @@ const LIMITS = { ...CLOUD_LIMITS, attempts: 2, bodyBytes: 1024 * 1024 };
 export function azureWays(options: EntraLoginOptions): AzureWays {
   return {
     logIn: createEntraLogin(options, LIMITS, "azure.clientSecret"),
-    send: createTransport({ limits: LIMITS, proxies: options.proxies, wordOf }),
+    send: createTransport({ limits: LIMITS, proxies: options.proxies, errorCodeOf }),
   };
 }
 
@@ -109,7 +109,8 @@ async function describeKey(client: KeyClient, options: AzureKeyOptions, id: stri
     return descriptionOf(properties, id, clock.now());
   } catch (error) {
     const refusal = findCause(error, Refusal);
-    if (refusal?.word === "KeyDisabled") return { state: "disabled", deletionAt: undefined, command: enabling(id) };
+    if (refusal?.serviceCode === "KeyDisabled")
+      return { state: "disabled", deletionAt: undefined, command: enabling(id) };
     if (refusal?.status !== 404) throw error;
   }
   const { properties } = await client.getDeletedKey(keyName).catch((error: unknown) => {
@@ -163,13 +164,13 @@ function shifted(time: Timestamp | undefined, period: string | undefined, sign: 
 }
 
 /** These causes share the status 403 with a missing right; the answer has them as its inner code. */
-function wordOf({ text }: CloudAnswer): string | undefined {
+function errorCodeOf({ text }: CloudAnswer): string | undefined {
   return /"(KeyDisabled|ForbiddenByFirewall|ForbiddenByConnection)"/u.exec(text)?.[1];
 }
 
-function explain({ status, word }: Refusal, { rights }: Task): Verdict | undefined {
-  if (word === "KeyDisabled") return ["refused", "the key is disabled", "ask its owner to enable it"];
-  if (word !== "")
+function explain({ status, serviceCode }: Refusal, { rights }: Task): Verdict | undefined {
+  if (serviceCode === "KeyDisabled") return ["refused", "the key is disabled", "ask its owner to enable it"];
+  if (serviceCode !== "")
     return ["denied", "the vault's firewall refuses sealwatch's network", "admit it, or use a private endpoint"];
   if (status === 401) return ["denied", "the vault does not accept the token", "use an identity of the vault's tenant"];
   if (status === 403)

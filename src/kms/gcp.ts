@@ -38,7 +38,7 @@ const ROUND_TRIP: Task = { verb: "encrypt and decrypt with", role: "roles/cloudk
 export function createGcpKey(options: GcpKeyOptions): Key {
   const { name, keyName, version, endpoint = "https://cloudkms.googleapis.com" } = options;
   const id = version === undefined ? keyName : `${keyName}/cryptoKeyVersions/${version}`;
-  const send = createTransport({ limits: LIMITS, proxies: options.proxies, wordOf });
+  const send = createTransport({ limits: LIMITS, proxies: options.proxies, errorCodeOf });
   const logIn = createGcsLogin({ ...options, section: "gcp" }, LIMITS);
   const ask = async <T>(task: Task, signal: AbortSignal, [path, answer, question]: Call<T>): Promise<T> => {
     try {
@@ -86,12 +86,12 @@ const STATES: ReadonlyMap<string, KeyState> = new Map([
 function descriptionOf(version: z.infer<typeof Version>, keyName: string): KeyDescription {
   const state = STATES.get(version.state) ?? "unavailable";
   const number = version.name.split("/").at(-1) ?? "";
-  const word = /^[A-Z_]{1,40}$/u.test(version.state) ? version.state : "in an unknown state";
+  const stateLabel = /^[A-Z_]{1,40}$/u.test(version.state) ? version.state : "in an unknown state";
   return {
     state,
     deletionAt: state === "pending-deletion" ? version.destroyTime : undefined,
     rotatedAt: version.createTime,
-    remarks: state === "enabled" ? [] : [`its version ${number} is ${word}`],
+    remarks: state === "enabled" ? [] : [`its version ${number} is ${stateLabel}`],
     command: commandFor(state, keyName, number),
   };
 }
@@ -113,15 +113,15 @@ function ofLogin(error: unknown): unknown {
 }
 
 /** These causes share the status 403 with a missing role. */
-function wordOf({ text }: CloudAnswer): string | undefined {
+function errorCodeOf({ text }: CloudAnswer): string | undefined {
   if (text.includes('"SERVICE_DISABLED"')) return "ServiceDisabled";
   return text.includes('"BILLING_DISABLED"') ? "BillingDisabled" : undefined;
 }
 
-function explain({ status, word }: Refusal, task: Task): Verdict | undefined {
-  if (word === "ServiceDisabled")
+function explain({ status, serviceCode }: Refusal, task: Task): Verdict | undefined {
+  if (serviceCode === "ServiceDisabled")
     return ["denied", "the Cloud KMS API is disabled in a project", "enable it in the key's and in the identity's"];
-  if (word === "BillingDisabled") return ["denied", "billing is disabled in the project", "enable it"];
+  if (serviceCode === "BillingDisabled") return ["denied", "billing is disabled in the project", "enable it"];
   if (status === 401) return ["denied", "the service does not accept the token", "configure a valid login"];
   if (status === 403)
     return [

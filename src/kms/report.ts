@@ -87,6 +87,6 @@ function describeKey({ state, deletionAt, expiresAt, rotatedAt, rotatesAt, remar
     ["its key material dates from", state === "enabled" ? rotatedAt : undefined],
     ["its next rotation is at", state === "enabled" ? rotatesAt : undefined],
   ] as const;
-  const dated = times.flatMap(([words, at]) => (at === undefined ? [] : [`${words} ${formatIsoTime(at)}`]));
+  const dated = times.flatMap(([label, at]) => (at === undefined ? [] : [`${label} ${formatIsoTime(at)}`]));
   return [STATES[state], ...remarks, ...dated].join("; ");
 }

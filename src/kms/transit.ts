@@ -89,9 +89,9 @@ function descriptionOf(key: TransitKey, path: string, options: TransitKeyOptions
   const { address, namespace, version = key.latest_version } = options;
   if (version > key.latest_version || version < key.min_available_version)
     throw notFound(`${path} on ${new URL(address).host}`, `the key has no version ${version}`);
-  const write = (...words: readonly string[]): string => {
+  const write = (...args: readonly string[]): string => {
     const flags = [`-address=${shellWord(address)}`, ...(namespace ? [`-namespace=${shellWord(namespace)}`] : [])];
-    return [key.soft_deleted === undefined ? "vault" : "bao", "write", ...flags, ...words].join(" ");
+    return [key.soft_deleted === undefined ? "vault" : "bao", "write", ...flags, ...args].join(" ");
   };
   const remarks = remarksOn(key);
   const known = { deletionAt: undefined, remarks, ...rotationOf(key) };

@@ -76,13 +76,13 @@ const ADVICE: Readonly<Record<number, string>> = {
   429: "retry when the other pods are ready",
 };
 
-/** How RBAC words a refusal. Any other 403 comes from an admission policy or webhook, which no Role helps with. */
+/** The wording of an RBAC denial. Any other 403 comes from an admission policy or webhook, which no Role helps with. */
 const BY_RBAC = /\bcannot [a-z]+ resource "/u;
 
 /** With a 4xx the API server says that it changed nothing. After any other failure, only the probe can tell. */
 function failChange(request: Request<unknown>, error: unknown): never {
   const status = kubernetesStatusOf(error) ?? 500;
-  const said = wordsOf(error);
+  const said = messageOf(error);
   if (status >= 500 || status === 401 || BY_RBAC.test(said)) throw kubernetesFailure(callOf(request), error);
   const advice = ADVICE[status] ?? "ask the owner of the Kubernetes cluster";
   const message = `cannot ${request.task} at the Kubernetes API: answered ${status} (${said}); nothing was changed: ${advice}`;
@@ -92,13 +92,13 @@ function failChange(request: Request<unknown>, error: unknown): never {
 const Status = z.object({ message: z.string() });
 
 /** Limits what a webhook can write into a run. */
-const LONGEST_WORDS = 400;
+const MAX_MESSAGE_LENGTH = 400;
 
-function wordsOf(error: unknown): string {
+function messageOf(error: unknown): string {
   const { body } = (error ?? {}) as { readonly body?: unknown };
   try {
     const { message } = Status.parse(typeof body === "string" ? JSON.parse(body) : body);
-    return redact(plain(message)).slice(0, LONGEST_WORDS);
+    return redact(plain(message)).slice(0, MAX_MESSAGE_LENGTH);
   } catch {
     return "no reason given";
   }

@@ -59,7 +59,7 @@ const CODES: Readonly<Partial<Record<ConnectionCause, readonly string[]>>> = {
 const CLIENT_CERTIFICATE_ALERT = /^ERR_SSL_.*ALERT_(?:.*CERTIFICATE|UNKNOWN_CA)/u;
 
 /** What differs from one client to the next: mostly advice, which names its keys in the configuration. */
-export type ConnectionWords = {
+export type ConnectionHints = {
   /** Named in the sentence; by default the server is "it". */
   readonly address?: string;
   readonly advice?: Readonly<Partial<Record<ConnectionCause, string>>>;
@@ -79,15 +79,15 @@ export type ConnectionError = {
 };
 
 /** Explains an error of a socket, for every client. Goes by the code: a library's message may quote the request. */
-export function explainConnection(error: unknown, words: ConnectionWords = {}): ConnectionError {
+export function explainConnection(error: unknown, hints: ConnectionHints = {}): ConnectionError {
   const code = nestedErrorCode(error) ?? "";
   const cause = causeOf(error, code);
-  const [why, advice] = sentencesOf(code, words.address)[cause];
+  const [why, advice] = sentencesOf(code, hints.address)[cause];
   return {
     cause,
     reason: cause === "timeout" ? cause : cause === "not-http" ? "invalid-answer" : "unreachable",
     why,
-    advice: words.advice?.[cause] ?? advice,
+    advice: hints.advice?.[cause] ?? advice,
     code,
     handshake: cause in HANDSHAKE_CODES ? (cause as Handshake) : undefined,
     isUnsent: cause in BEFORE_REQUEST_CODES || code === "UND_ERR_CONNECT_TIMEOUT",

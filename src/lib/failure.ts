@@ -60,7 +60,7 @@ export class FailureError extends Error implements Failure {
   readonly obstacle: Obstacle | undefined;
   readonly namespace?: Failure["namespace"];
   readonly subreason?: Failure["subreason"];
-  /** The server's own words in an answer with code 500, redacted. */
+  /** The server's own message in a response with code 500, redacted. */
   readonly internalError?: string | undefined;
 
   constructor(failure: Failure & Partial<Pick<FailureError, "obstacle" | "internalError">>, options?: ErrorOptions) {

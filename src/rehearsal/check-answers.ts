@@ -112,7 +112,7 @@ function unknownName({ kind, name }: Subject, at: DocumentPath, own: OwnCalls): 
   return { path: [...at, kind], rule: "unknown-call", message };
 }
 
-const WORDS: Readonly<Record<Wire, { readonly keys: readonly (keyof Reply)[]; readonly rule: string }>> = {
+const TRANSPORT_KEYS: Readonly<Record<Wire, { readonly keys: readonly (keyof Reply)[]; readonly rule: string }>> = {
   request: { keys: ["status", "body", "fails"], rule: "a request is answered with `status` and `body`" },
   program: { keys: ["exit", "output", "fails"], rule: "a program answers with `exit` and `output`" },
   probe: { keys: ["status", "fails"], rule: "a probe reads only `status`" },
@@ -121,7 +121,7 @@ const WORDS: Readonly<Record<Wire, { readonly keys: readonly (keyof Reply)[]; re
 function checkReply(reply: Reply | undefined, wire: Wire | undefined, at: DocumentPath): readonly Problem[] {
   if (reply === undefined || wire === undefined) return [];
   const problem = (key: keyof Reply, message: string): Problem => ({ path: [...at, key], rule: "answer", message });
-  const { keys, rule } = WORDS[wire];
+  const { keys, rule } = TRANSPORT_KEYS[wire];
   const given = REPLY_KEYS.filter((key) => reply[key] !== undefined);
   const unfit = given.filter((key) => !keys.includes(key));
   if (unfit.length > 0) return unfit.map((key) => problem(key, `\`${key}\` does not fit here: ${rule}`));

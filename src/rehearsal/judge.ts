@@ -3,7 +3,7 @@ import { definitionPath } from "../runbook/steps.ts";
 import { briefingOf } from "../runs/engine/briefing.ts";
 import type { RunEvent } from "../runs/engine/events.ts";
 import type { Performance } from "./play.ts";
-import { inReleasedWords, inTodaysWords, withoutBinaryCheck } from "./released-quotes.ts";
+import { toReleasedWording, toCurrentWording, withoutBinaryCheck } from "./released-quotes.ts";
 import type { CrashPoint } from "./stage/stage.ts";
 import type { Expectation } from "./test-file.ts";
 
@@ -80,7 +80,7 @@ export function judgeCrash(played: Performance, whole: Performance): readonly Di
   ];
 }
 
-export function crashWords(point: CrashPoint, { lastEvent }: Performance): string {
+export function describeCrash(point: CrashPoint, { lastEvent }: Performance): string {
   if (point.kind === "call") return `at call ${point.number}, ${FATES[point.fate]}`;
   return `after append ${point.number}${lastEvent === undefined ? "" : ` (${lastEvent})`}`;
 }
@@ -226,10 +226,10 @@ export function compare(expected: Expectation, facts: Facts): readonly Differenc
     ...compareLists("calls", expected.calls, facts.calls),
     ...compareLists(
       "gates",
-      gates.map(inWords),
-      facts.gates.map((gate, index) => inWords(only(gate, gates[index]))),
+      gates.map(formatFields),
+      facts.gates.map((gate, index) => formatFields(only(gate, gates[index]))),
     ),
-    ...compareLists("failures", failures.map(inWords), facts.failures.map(inWords)),
+    ...compareLists("failures", failures.map(formatFields), facts.failures.map(formatFields)),
     ...said(expected, facts),
     ...(expected.commands === undefined
       ? []
@@ -275,9 +275,9 @@ function said({ says, saysNot }: Expectation, { said: texts }: Facts): readonly 
 
 /** Not for `saysNot`: a runbook's own text may have had today's phrase all along, and its test must keep passing. */
 function isQuoteOf(texts: readonly string[], quote: string): boolean {
-  const wordings = [oneLine(quote), oneLine(inTodaysWords(oneLine(quote)))];
+  const wordings = [oneLine(quote), oneLine(toCurrentWording(oneLine(quote)))];
   const hasQuote = (text: string): boolean => wordings.some((wording) => text.includes(wording));
-  return texts.some(hasQuote) || texts.map(inReleasedWords).some(hasQuote);
+  return texts.some(hasQuote) || texts.map(toReleasedWording).some(hasQuote);
 }
 
 /** The text that shares the most words with the wanted one; empty if no text shares any. */
@@ -306,7 +306,7 @@ function only(gate: Facts["gates"][number], expected: object | undefined): objec
 
 const ORDER = ["step", "danger", "approvals", "outcome", "reason"];
 
-function inWords(given: object): string {
+function formatFields(given: object): string {
   const parts = Object.entries(given).sort(([left], [right]) => ORDER.indexOf(left) - ORDER.indexOf(right));
   return parts
     .filter(([, value]) => value !== undefined)

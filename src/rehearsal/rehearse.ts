@@ -1,7 +1,7 @@
 import { formatDuration } from "../lib/duration.ts";
 import type { RunEvent } from "../runs/engine/events.ts";
 import { coverageOf, type Coverage } from "./coverage.ts";
-import { crashWords, judgeCrash, judgePlay, oneLine, textsOf, type Difference } from "./judge.ts";
+import { describeCrash, judgeCrash, judgePlay, oneLine, textsOf, type Difference } from "./judge.ts";
 import type { TestSuite } from "./load-tests.ts";
 import { play, type Performance } from "./play.ts";
 import { withoutShippedSteps } from "./shipped-steps.ts";
@@ -91,7 +91,7 @@ async function crashAt(
     const differences = judgeCrash(played, whole);
     if (played.leftToPeople) leftToPeople++;
     if (differences.length === 0) continue;
-    flops.push({ crash: crashWords(point, played), point, differences, timeline: timelineText(played.events) });
+    flops.push({ crash: describeCrash(point, played), point, differences, timeline: timelineText(played.events) });
   }
   return { flops, crashes: points.length, leftToPeople };
 }

@@ -44,8 +44,8 @@ const REWORDED: readonly (readonly [released: string | RegExp, today: string])[]
   [/(?:the leader's machine has )?\b([\d.]+) % of its memory left/gu, "$1 % of memory available"],
 ];
 
-/** A test's quote as sealwatch words it today; unchanged if it has none of the released phrases. */
-export function inTodaysWords(quote: string): string {
+/** A test's quote in the current wording; unchanged if it has none of the released phrases. */
+export function toCurrentWording(quote: string): string {
   return REWORDED.reduce((text, [released, today]) => text.replaceAll(released, today), quote);
 }
 
@@ -88,7 +88,7 @@ const SINCE_1_1: readonly (readonly [today: string | RegExp, released: string])[
 ];
 
 /** A text as 1.1.0 worded it, so that a quote of any part of it still matches. */
-export function inReleasedWords(text: string): string {
+export function toReleasedWording(text: string): string {
   return SINCE_1_1.reduce((result, [today, released]) => result.replaceAll(today, released), text);
 }
 

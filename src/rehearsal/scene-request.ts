@@ -13,7 +13,7 @@ export function requestOf(scene: Scene, by: Actor, { run, cast }: Standing): Run
   const gateId = phase.name === "gate" ? phase.gate.id : (run.gates.at(-1)?.gate.id ?? "none");
   const common = { runId, by };
   const deed = deedOf(scene);
-  const words = String(scene[deed]);
+  const text = String(scene[deed]);
   switch (deed) {
     case "approve":
       return {
@@ -21,32 +21,32 @@ export function requestOf(scene: Scene, by: Actor, { run, cast }: Standing): Run
         type: "approve",
         gateId,
         ...seen(phase),
-        ...(scene.approve === true ? {} : { phrase: words }),
+        ...(scene.approve === true ? {} : { phrase: text }),
       };
     case "breakGlass":
-      return { ...common, type: "approve", gateId, phrase: cluster, breakGlass: { reason: words } };
+      return { ...common, type: "approve", gateId, phrase: cluster, breakGlass: { reason: text } };
     case "reject":
-      return { ...common, type: "reject", gateId, reason: words };
+      return { ...common, type: "reject", gateId, reason: text };
     case "confirm":
       return { ...common, type: "confirm-manual", step };
     case "answer":
       return { ...common, type: "answer", step, value: answerOf(scene, run) };
     case "retry":
-      return { ...common, type: "retry", step, ...(scene.retry === true ? {} : { reason: words }) };
+      return { ...common, type: "retry", step, ...(scene.retry === true ? {} : { reason: text }) };
     case "reopen":
       return { ...common, type: "reopen", step };
     case "skip":
-      return { ...common, type: "skip", step, reason: words };
+      return { ...common, type: "skip", step, reason: text };
     case "markDone":
-      return { ...common, type: "mark-done", step, reason: words };
+      return { ...common, type: "mark-done", step, reason: text };
     case "note":
-      return { ...common, type: "note", text: words };
+      return { ...common, type: "note", text };
     case "assign":
-      return { ...common, type: "assign", to: personNamed(cast, words) };
+      return { ...common, type: "assign", to: personNamed(cast, text) };
     case "breakLock":
-      return { ...common, type: "break-lock", reason: words };
+      return { ...common, type: "break-lock", reason: text };
     default:
-      return { ...common, type: "abort", reason: words };
+      return { ...common, type: "abort", reason: text };
   }
 }
 

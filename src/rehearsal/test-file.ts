@@ -14,7 +14,7 @@ import { Answer, type OwnCalls } from "./answer.ts";
 import { Change, KeySetting } from "./change.ts";
 import { KubernetesSetting } from "./kubernetes-setting.ts";
 
-const Words = z.string().min(1);
+const NonEmptyText = z.string().min(1);
 const StepPath = z
   .string()
   .regex(
@@ -24,11 +24,11 @@ const StepPath = z
 
 /** An earlier run, as `run.latest` and the diagnosis find it. */
 const EarlierRun = z.strictObject({
-  runbook: Words.describe("Id of its runbook."),
+  runbook: NonEmptyText.describe("Id of its runbook."),
   age: Duration.describe("How long before the test it began, and made its calls."),
   outcome: z.enum(["open", "resolved", "stopped", "failed", "aborted"]).describe("How it ended, or `open`."),
-  called: z.array(Words).optional().describe("Actions that it called; default: none."),
-  by: Words.default("bob").describe("Who started it; default: bob."),
+  called: z.array(NonEmptyText).optional().describe("Actions that it called; default: none."),
+  by: NonEmptyText.default("bob").describe("Who started it; default: bob."),
 });
 
 /** A revocation list whose tokens exist in the simulated cluster. */
@@ -42,13 +42,13 @@ const RevocationListSetting = z.strictObject({
 
 /** The simulated cluster at the start of a test. */
 export const ClusterSetting = z.strictObject({
-  name: Words.optional().describe("Its name: what inputs and phrases say; default: prod."),
+  name: NonEmptyText.optional().describe("Its name: what inputs and phrases say; default: prod."),
   product: z
     .enum(["openbao", "vault"])
     .optional()
     .describe("Which product is simulated where the two differ; default: openbao."),
   nodes: z
-    .union([z.int().min(1).max(9), z.array(Words).min(1).max(9)], "a number of nodes, or a list of their names")
+    .union([z.int().min(1).max(9), z.array(NonEmptyText).min(1).max(9)], "a number of nodes, or a list of their names")
     .optional()
     .describe("How many nodes (vault-0, vault-1 …), or their names; default: 3."),
   storage: z
@@ -57,11 +57,11 @@ export const ClusterSetting = z.strictObject({
     .describe("Where it keeps its data; `file` and `inmem` are one server alone; default: raft."),
   balancer: z.boolean().optional().describe("The one node that is not `unconfigured` stands for a load balancer."),
   nonVoters: z.array(z.string()).optional().describe("The nodes that are permanent non-voters."),
-  version: Words.optional().describe("Version of all nodes; default: 2.7.2, of `vault` 1.21.2."),
-  seal: Words.optional().describe(
+  version: NonEmptyText.optional().describe("Version of all nodes; default: 2.7.2, of `vault` 1.21.2."),
+  seal: NonEmptyText.optional().describe(
     "Type of the seal; all but `shamir`, the default, unseal by themselves while the KMS works.",
   ),
-  sealSays: Words.optional().describe(
+  sealSays: NonEmptyText.optional().describe(
     "Type that the nodes name instead, as old servers name that of their recovery keys.",
   ),
   shares: z.int().min(1).max(10).optional().describe("The number of key shares; default: 5."),
@@ -71,21 +71,24 @@ export const ClusterSetting = z.strictObject({
   electionTakes: Duration.optional().describe("How long the cluster has no leader after losing one; default: 0."),
   votesAfter: Duration.optional().describe("How long a joining node stays a non-voter; default: 0."),
   unmatched: z
-    .array(Words)
+    .array(NonEmptyText)
     .optional()
     .describe("Nodes that no member of raft can be matched to: raft has another id and another address."),
   renamed: z
-    .array(Words)
+    .array(NonEmptyText)
     .optional()
     .describe("Nodes whose id in raft the configuration does not know: they are found by their address."),
-  unconfigured: z.array(Words).optional().describe("Members of raft that the configuration does not name at all."),
+  unconfigured: z
+    .array(NonEmptyText)
+    .optional()
+    .describe("Members of raft that the configuration does not name at all."),
   namespaces: z
-    .record(Words, z.enum(["unsealed", "sealed", "locked"]))
+    .record(NonEmptyText, z.enum(["unsealed", "sealed", "locked"]))
     .optional()
     .describe("Namespaces by their path, such as `team/sub`. The id of a lease in one begins with that path."),
-  leases: z.array(Words).optional().describe("The ids of the existing leases; default: none."),
+  leases: z.array(NonEmptyText).optional().describe("The ids of the existing leases; default: none."),
   snapshots: z
-    .array(Words)
+    .array(NonEmptyText)
     .nullable()
     .transform((names) => names ?? undefined)
     .optional()
@@ -93,7 +96,7 @@ export const ClusterSetting = z.strictObject({
       "A backup destination that holds valid ones of these names; without it, or with `null`, none is configured.",
     ),
   damagedSnapshots: z
-    .array(Words)
+    .array(NonEmptyText)
     .optional()
     .describe("Newer files beside `snapshots` that `backup.last-good` passes over; default: none."),
   backup: Duration.optional().describe("How old the newest backup is; without it none is known."),
@@ -109,11 +112,11 @@ export const ClusterSetting = z.strictObject({
     .describe("Lists of tokens to revoke that an investigation made; default: none."),
   restoreDrill: z
     .strictObject({
-      fails: Words.optional().describe("Why a drill fails; default: it passes."),
+      fails: NonEmptyText.optional().describe("Why a drill fails; default: it passes."),
       last: z
         .strictObject({
           age: Duration.describe("How long ago it began."),
-          fails: Words.optional().describe("Why it failed; default: it passed."),
+          fails: NonEmptyText.optional().describe("Why it failed; default: it passed."),
         })
         .optional()
         .describe("The drill before this test; default: none."),
@@ -123,7 +126,7 @@ export const ClusterSetting = z.strictObject({
   prometheus: z
     .array(
       z.strictObject({
-        query: Words.describe("Part of the query; the first that fits answers."),
+        query: NonEmptyText.describe("Part of the query; the first that fits answers."),
         values: z
           .union([z.array(z.number()).min(1), z.literal("fails")], "a list of numbers, or `fails`")
           .describe("Oldest first, spread over the queried range; or `fails` to make the query fail."),
@@ -153,28 +156,28 @@ const ChangeAt = z.strictObject({
 /** What a person can do at a step; a scene has exactly one of these. */
 const DEEDS = {
   approve: z
-    .union([z.literal(true), Words], "true, or the phrase that is typed")
+    .union([z.literal(true), NonEmptyText], "true, or the phrase that is typed")
     .optional()
     .describe("Approves the gate; a text is the phrase that the approver types."),
-  reject: Words.optional().describe("Rejects the gate, with this reason."),
+  reject: NonEmptyText.optional().describe("Rejects the gate, with this reason."),
   expire: z.literal(true).optional().describe("Nobody answers, and the gate expires."),
-  breakGlass: Words.optional().describe("Passes the gate alone, with this reason and the correct phrase."),
+  breakGlass: NonEmptyText.optional().describe("Passes the gate alone, with this reason and the correct phrase."),
   confirm: z.literal(true).optional().describe("Says that the manual work is done."),
   answer: z
-    .union([Words, z.number(), z.boolean()], "text, a number, true or false")
+    .union([NonEmptyText, z.number(), z.boolean()], "text, a number, true or false")
     .optional()
     .describe("Answers what is asked."),
   retry: z
-    .union([z.literal(true), Words], "true, or the reason")
+    .union([z.literal(true), NonEmptyText], "true, or the reason")
     .optional()
     .describe("Retries the step."),
   reopen: z.literal(true).optional().describe("Says that the call is needed although the alert is resolved."),
-  skip: Words.optional().describe("Skips the step, with this reason."),
-  markDone: Words.optional().describe("Says that a call of unknown outcome took effect, and how they know."),
-  abort: Words.optional().describe("Aborts the run, with this reason."),
-  note: Words.optional().describe("Adds a note to the timeline."),
-  assign: Words.optional().describe("Puts a person in charge."),
-  breakLock: Words.optional().describe("Breaks the cluster's lock, with this reason."),
+  skip: NonEmptyText.optional().describe("Skips the step, with this reason."),
+  markDone: NonEmptyText.optional().describe("Says that a call of unknown outcome took effect, and how they know."),
+  abort: NonEmptyText.optional().describe("Aborts the run, with this reason."),
+  note: NonEmptyText.optional().describe("Adds a note to the timeline."),
+  assign: NonEmptyText.optional().describe("Puts a person in charge."),
+  breakLock: NonEmptyText.optional().describe("Breaks the cluster's lock, with this reason."),
   alert: z.enum(["firing", "resolved"]).optional().describe("Alertmanager reports this status for the run's alert."),
 };
 
@@ -186,7 +189,7 @@ const Scene = z
   .strictObject({
     at: StepPath.describe("The step that the run has reached."),
     by: z
-      .union([Words, z.array(Words).min(1)], "a person, or a list of people")
+      .union([NonEmptyText, z.array(NonEmptyText).min(1)], "a person, or a list of people")
       .default("starter")
       .describe("Who does it; several people do it one after the other."),
     after: Duration.optional().describe(
@@ -213,9 +216,9 @@ const Failed = z.strictObject({ step: StepPath, reason: z.enum(FAILURE_REASONS) 
 
 /** The expected state of the simulated cluster at the end. */
 const ClusterEnd = z.strictObject({
-  leader: Words.optional().describe("Name of the active node, or `none`."),
-  members: z.array(Words).optional().describe("Names of raft's members, in any order."),
-  sealed: z.array(Words).optional().describe("Names of the sealed nodes, in any order."),
+  leader: NonEmptyText.optional().describe("Name of the active node, or `none`."),
+  members: z.array(NonEmptyText).optional().describe("Names of raft's members, in any order."),
+  sealed: z.array(NonEmptyText).optional().describe("Names of the sealed nodes, in any order."),
 });
 
 const Expectation = z.strictObject({
@@ -235,29 +238,29 @@ const Expectation = z.strictObject({
     .describe("Steps that must not begin. A step of a loop without its round must not begin in any round."),
   outcome: z.enum(["resolved", "stopped", "failed", "aborted", "planned"]).describe("How the run ended."),
   calls: z
-    .array(Words)
+    .array(NonEmptyText)
     .default([])
     .describe(
       "Changing calls that arrived, in order: `vault.step-down on vault-0`, or a call of one's own filled in: `POST database/rotate-root/orders`.",
     ),
   gates: z.array(GateSeen).default([]).describe("Gates that were opened, in order."),
   failures: z.array(Failed).default([]).describe("Steps that failed, in order, as often as they did."),
-  says: z.array(Words).default([]).describe("Text that people saw; runs of white space count as one space."),
-  saysNot: z.array(Words).default([]).describe("Text that nobody saw."),
-  commands: z.array(Words).optional().describe("Commands that were shown, in order, as far as this list goes."),
+  says: z.array(NonEmptyText).default([]).describe("Text that people saw; runs of white space count as one space."),
+  saysNot: z.array(NonEmptyText).default([]).describe("Text that nobody saw."),
+  commands: z.array(NonEmptyText).optional().describe("Commands that were shown, in order, as far as this list goes."),
   cluster: ClusterEnd.optional(),
 });
 
-const Person = z.strictObject({ role: Role, groups: z.array(Words).default([]) });
+const Person = z.strictObject({ role: Role, groups: z.array(NonEmptyText).default([]) });
 
 const Inputs = z.record(z.string(), z.union([z.string(), z.number(), z.boolean()]));
 
 const Rehearsal = z.strictObject({
-  name: Words.describe("A sentence about what happens."),
+  name: NonEmptyText.describe("A sentence about what happens."),
   cluster: ClusterSetting.prefault({}).describe("What differs from the file's `cluster`."),
   inputs: Inputs.default({}).describe("What differs from the file's `inputs`."),
   answers: z.array(Answer).default([]).describe("Answers that go before the file's `answers`."),
-  by: Words.default("starter").describe("Who starts the run."),
+  by: NonEmptyText.default("starter").describe("Who starts the run."),
   alert: z.boolean().default(false).describe("The run is started from a firing alert."),
   dryRun: z.boolean().default(false).describe("Reads and plans only."),
   breakGlass: Role.optional().describe("The role that may pass gates alone; default: break-glass is off."),
@@ -268,8 +271,8 @@ const Rehearsal = z.strictObject({
 
 /** `<runbook>.test.yaml`, beside `<runbook>.yaml`: clusters, people, and what the runbook must do with them. */
 export const RunbookTestFile = z.strictObject({
-  runbook: Words.describe("Id of the runbook; the file is named after it."),
-  config: Words.optional().describe(
+  runbook: NonEmptyText.describe("Id of the runbook; the file is named after it."),
+  config: NonEmptyText.optional().describe(
     "The configuration that declares the runbook's own calls, relative to this file. Only `calls` and `exec` are read.",
   ),
   cluster: ClusterSetting.prefault({}).describe("The cluster of every test."),

@@ -57,13 +57,13 @@ function shareScopes(source: ScopeSource): (own: OwnStep) => Scopes {
 
 /** Appends the expression of each name that the text mentions, directly or through other names. */
 function withNames(text: string, names: Names): string {
-  const words = new Set(text.replaceAll(/\\[nt]/gu, " ").match(/\w+/gu));
+  const identifiers = new Set(text.replaceAll(/\\[nt]/gu, " ").match(/\w+/gu));
   let mentioned = text;
   // A set also visits what is added while it is walked.
-  for (const word of words) {
-    const expression = Object.hasOwn(names, word) ? (names[word] ?? "") : "";
+  for (const identifier of identifiers) {
+    const expression = Object.hasOwn(names, identifier) ? (names[identifier] ?? "") : "";
     mentioned += expression;
-    for (const inner of expression.match(/\w+/gu) ?? []) words.add(inner);
+    for (const inner of expression.match(/\w+/gu) ?? []) identifiers.add(inner);
   }
   return mentioned;
 }

@@ -15,8 +15,8 @@ export const Duration = DurationText.transform((text, context) => {
 });
 
 /** Polling faster is useless, and a shorter timeout or expiry is a typo. */
-export const atLeast = (minimumMs: number, words: string) =>
-  Duration.refine((milliseconds) => milliseconds >= minimumMs, `a time of at least ${words} is wanted`);
+export const atLeast = (minimumMs: number, label: string) =>
+  Duration.refine((milliseconds) => milliseconds >= minimumMs, `a time of at least ${label} is wanted`);
 
 /** A duration of at least a second, because 0 would be a busy loop. */
 export const Interval = atLeast(1000, "1s");

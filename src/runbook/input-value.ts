@@ -13,7 +13,7 @@ export type ValueReading = { readonly ok: true; readonly value: Json } | { reado
 /** Limit for any typed value. It also bounds the time for matching a pattern. */
 export const MAX_TEXT = 200;
 
-const WORDS: ReadonlyMap<string, boolean> = new Map([
+const BOOLEAN_KEYWORDS: ReadonlyMap<string, boolean> = new Map([
   ["true", true],
   ["yes", true],
   ["false", false],
@@ -31,7 +31,7 @@ export function readInputText(spec: ValueSpec, given: string): ValueReading {
     return /^[+-]?\d+$/u.test(text) ? readInputValue(spec, Number(text)) : no("must be a whole number");
   if (spec.type === "duration") return readDuration(spec, text);
   if (spec.type !== "bool") return readInputValue(spec, text);
-  const value = WORDS.get(text.toLowerCase());
+  const value = BOOLEAN_KEYWORDS.get(text.toLowerCase());
   return value === undefined ? no("must be yes or no") : { ok: true, value };
 }
 
@@ -81,19 +81,19 @@ function readName(spec: Spec<"string" | "enum" | "node" | "cluster">, value: str
   if (spec.type === "enum" && !spec.options.includes(value))
     return no(`must be one of ${spec.options.join(", ")}${near(value, spec.options)}`);
   if (spec.type === "string" && spec.pattern !== undefined && !fitsPattern(spec.pattern, value))
-    return no(`must ${formWords(spec.pattern) ?? "have the form that the runbook describes"}`);
+    return no(`must ${describePattern(spec.pattern) ?? "have the form that the runbook describes"}`);
   return spec.type !== "string" && value === "" ? no("must not be empty") : { ok: true, value };
 }
 
 /** A description with an example of its own needs no second one. */
 function textHint({ pattern, description = "" }: Spec<"string"> & Pick<Input, "description">): string | undefined {
   const form =
-    pattern === undefined || /\b(?:like|such as|example)\b/u.test(description) ? undefined : formWords(pattern);
+    pattern === undefined || /\b(?:like|such as|example)\b/u.test(description) ? undefined : describePattern(pattern);
   return form === undefined ? undefined : `Must ${form}`;
 }
 
 /** People are never shown the regular expression. */
-function formWords(pattern: string): string | undefined {
+function describePattern(pattern: string): string | undefined {
   const examples = patternExamples(pattern)
     .map((text) => `"${text}"`)
     .join(" or ");

@@ -170,13 +170,13 @@ export function lintRest(
 function mayFollow({ path, message }: RunbookProblem, { paths, names }: Damage): boolean {
   const isInside = paths.some((damaged) => damaged.every((part, index) => part === path[index]));
   // Only what a message quotes is at fault. Its other words, and the known names that it lists, are not.
-  const words = new Set(
+  const quotedNames = new Set(
     message
       .match(/"[^"]*"/gu)
       ?.join(" ")
       .split(/\W+/u),
   );
-  return isInside || names.some((name) => words.has(name));
+  return isInside || names.some((name) => quotedNames.has(name));
 }
 
 function soundPart({ inputs, names, gives, steps, onCancel }: YamlMap, damage: Damage): unknown {

@@ -1,7 +1,7 @@
 import type { Declared } from "./annotations.ts";
 import type { Expression } from "./expression/compile-expression.ts";
 import { evaluateCondition, type ExpressionValues } from "./expression/evaluate.ts";
-import { renderCommands, renderText, unknownWords, type Template } from "./expression/template.ts";
+import { renderCommands, renderText, describeUnknown, type Template } from "./expression/template.ts";
 import { joinSentences } from "./text.ts";
 
 export type CompiledSentence = Declared & {
@@ -38,7 +38,7 @@ function writeSentences({ chains }: Chains, values: ExpressionValues): readonly 
         isCause,
       }));
     } catch (error) {
-      return [{ template: "", text: unknownWords(error), isCause: false }];
+      return [{ template: "", text: describeUnknown(error), isCause: false }];
     }
   });
 }

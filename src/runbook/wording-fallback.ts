@@ -8,7 +8,7 @@ import { parseTree, visitTree } from "./expression/syntax-tree.ts";
 
 const MENTION =
   /\b(?:start|run|use|with|see)\s+(?:this\s+runbook|(?:the\s+)?runbook\s+[`*"]?(?<id>[a-z][a-z0-9-]*)(?![\w-]))/giu;
-const WARNING_WORDS = /(?:^|[.:;!] )\W*(?:do not|don't|never|warning|caution|careful|danger|important)\b|⚠/imu;
+const WARNING_PATTERN = /(?:^|[.:;!] )\W*(?:do not|don't|never|warning|caution|careful|danger|important)\b|⚠/imu;
 const EMPHASIS = /\b(?:NOT|NEVER|WARNING)\b|\b(?:[A-Z]{2,} ){2}[A-Z]{2,}\b|(?:^|\s)\*[^\s*][^*\n]*\*/u;
 const PROHIBITION = /^\W*(?:Do not|Never|Leave)\b/u;
 const LEADS_TO_COMMANDS =
@@ -42,7 +42,7 @@ function isNegated(before: string): boolean {
 
 export function inferWarning(masked: string): boolean {
   const text = withSentenceEnds(masked);
-  return WARNING_WORDS.test(text) || EMPHASIS.test(text);
+  return WARNING_PATTERN.test(text) || EMPHASIS.test(text);
 }
 
 /** The sentences of a task that forbid something, with their values. */

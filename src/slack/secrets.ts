@@ -56,14 +56,14 @@ function isRandom(match: string): boolean {
   return [/[a-z]/u, /[A-Z]/u, /\d/u].every((kind) => kind.test(value));
 }
 
-const KEY_WORDS = /\b(?:unseal|recovery|rekey|shares?|shards?|keys?|root)\b/iu;
+const KEY_MENTION = /\b(?:unseal|recovery|rekey|shares?|shards?|keys?|root)\b/iu;
 /** Punctuation around a list item, a quotation or a line of JSON. */
 const DECORATION = /[\s"'`*_,;•<>\-[\]{}()]|^\d+[.):]|&(?:gt|lt|amp);/gu;
 
 /** True if the line mentions keys, or contains nothing but the match. */
 function isAboutKeys(match: string, line: string): boolean {
   const rest = line.replace(match, "");
-  return KEY_WORDS.test(rest) || rest.replaceAll(DECORATION, "") === "";
+  return KEY_MENTION.test(rest) || rest.replaceAll(DECORATION, "") === "";
 }
 
 function lineAt(text: string, index: number): string {

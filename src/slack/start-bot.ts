@@ -81,8 +81,8 @@ export async function startSlackBot(options: SlackBotOptions): Promise<SlackBot>
     trouble: () => {
       if (transport.state() !== "connected")
         return `no connection to Slack: ${transport.why?.() ?? "none was made yet"}`;
-      const word = refusal();
-      return word === undefined ? undefined : `Slack refuses the bot token (${word})`;
+      const errorCode = refusal();
+      return errorCode === undefined ? undefined : `Slack refuses the bot token (${errorCode})`;
     },
     connections: transport.connections,
     status: publisher.status,

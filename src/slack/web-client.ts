@@ -69,13 +69,13 @@ export const PASSING: ReadonlySet<string> = new Set([
 
 /** Passes Bolt's warnings and errors to our log. NEVER enable its debug level: that prints whole payloads. */
 export function boltLogger(logger: Logger): BoltLogger {
-  const words = (parts: readonly unknown[]): string =>
+  const format = (parts: readonly unknown[]): string =>
     redact(parts.map((part) => (part instanceof Error ? part.message : String(part))).join(" "));
   return {
     debug: () => {},
     info: () => {},
-    warn: (...parts) => logger.warn("slack library warns", { text: words(parts) }),
-    error: (...parts) => logger.error("slack library reports an error", { text: words(parts) }),
+    warn: (...parts) => logger.warn("slack library warns", { text: format(parts) }),
+    error: (...parts) => logger.error("slack library reports an error", { text: format(parts) }),
     setLevel: () => {},
     getLevel: () => LogLevel.WARN,
     setName: () => {},

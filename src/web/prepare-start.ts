@@ -13,10 +13,10 @@ type StartCommands = { readonly slack: string; readonly terminal: string };
  * for the shell.
  */
 export function startCommands({ id, inputs }: Runbook, known: KnownInputs): StartCommands {
-  const words = Object.keys(inputs)
+  const args = Object.keys(inputs)
     .filter((name) => known[name] !== "")
     .map((name) => `${name}=${Object.hasOwn(known, name) ? shellWord(known[name] ?? "") : `<${name}>`}`);
-  const rest = [id, ...words].join(" ");
+  const rest = [id, ...args].join(" ");
   return { slack: `/vault runbook ${rest}`, terminal: `sealwatch run ${rest}` };
 }
 

@@ -5,7 +5,7 @@ import type { Vital } from "../exporter/vitals.ts";
 import type { Clock } from "../lib/clock.ts";
 import type { RunbookFiles } from "../runbook/broken-runbook.ts";
 import type { RunbookWithIncludes } from "../runbook/steps.ts";
-import type { Summaries } from "../runs/engine/flow-words.ts";
+import type { Summaries } from "../runs/engine/flow-text.ts";
 import type { RunService } from "../runs/runner/ports.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 

@@ -23,7 +23,7 @@ import { holds } from "./night-world.ts";
  */
 const bytesOf = (name: string, length: number): Buffer =>
   createHash("shake256", { outputLength: length }).update(name).digest();
-const wordOf = (name: string, length: number): string =>
+const textOf = (name: string, length: number): string =>
   `aB3${bytesOf(name, 200).toString("base64").replaceAll(/\W/gu, "")}`.slice(0, length);
 const uuidOf = (name: string): string =>
   bytesOf(name, 16)
@@ -32,26 +32,26 @@ const uuidOf = (name: string): string =>
 
 /** The form, what stands before the secret, the secret, and what follows it. */
 const FORMS = [
-  ["Vault's service token", "hvs.", wordOf("service", 90)],
-  ["Vault's batch token", "hvb.", wordOf("batch", 120)],
-  ["Vault's recovery token", "hvr.", wordOf("recovery", 24)],
-  ["OpenBao's service token", "s.", wordOf("s", 24)],
-  ["OpenBao's token of a namespace", "s.", wordOf("namespace", 24), ".Ab3dE"],
-  ["OpenBao's batch token", "b.", wordOf("b", 120)],
-  ["OpenBao's recovery token", "r.", wordOf("r", 24)],
+  ["Vault's service token", "hvs.", textOf("service", 90)],
+  ["Vault's batch token", "hvb.", textOf("batch", 120)],
+  ["Vault's recovery token", "hvr.", textOf("recovery", 24)],
+  ["OpenBao's service token", "s.", textOf("s", 24)],
+  ["OpenBao's token of a namespace", "s.", textOf("namespace", 24), ".Ab3dE"],
+  ["OpenBao's batch token", "b.", textOf("b", 120)],
+  ["OpenBao's recovery token", "r.", textOf("r", 24)],
   ["key share in base64", "", bytesOf("share", 33).toString("base64")],
   ["key share in hex", "", bytesOf("share", 33).toString("hex")],
   ["only recovery key in base64", "", bytesOf("key", 32).toString("base64")],
   ["only recovery key in hex", "", bytesOf("key", 32).toString("hex")],
   ["AppRole's role id", "role_id=", uuidOf("role")],
   ["AppRole's secret id", "secret_id=", uuidOf("secret")],
-  ["OTP of a root token", "otp=", wordOf("otp", 28)],
-  ["JWT", `eyJ${wordOf("head", 20)}.eyJ${wordOf("body", 40)}.`, wordOf("signature", 43)],
-  ["private key", "-----BEGIN PRIVATE KEY-----\n", wordOf("pem", 64), "\n-----END PRIVATE KEY-----"],
-  ["Slack's bot token", "xoxb-1234567890-", wordOf("bot", 24)],
-  ["Slack's app token", "xapp-1-A0123456789-", wordOf("app", 40)],
-  ["Slack's webhook", "https://hooks.slack.com/services/T012/B012/", wordOf("hook", 24)],
-  ["password in a URL", "postgres://vault:", wordOf("password", 20), "@db:5432/orders"],
+  ["OTP of a root token", "otp=", textOf("otp", 28)],
+  ["JWT", `eyJ${textOf("head", 20)}.eyJ${textOf("body", 40)}.`, textOf("signature", 43)],
+  ["private key", "-----BEGIN PRIVATE KEY-----\n", textOf("pem", 64), "\n-----END PRIVATE KEY-----"],
+  ["Slack's bot token", "xoxb-1234567890-", textOf("bot", 24)],
+  ["Slack's app token", "xapp-1-A0123456789-", textOf("app", 40)],
+  ["Slack's webhook", "https://hooks.slack.com/services/T012/B012/", textOf("hook", 24)],
+  ["password in a URL", "postgres://vault:", textOf("password", 20), "@db:5432/orders"],
 ] as const;
 const CANARIES = FORMS.map(([, ...parts]) => parts.join(""));
 

@@ -55,10 +55,10 @@ async function act(run: OpenRun, work: Work): Promise<void> {
   else await work[id]?.(/vault-\d/u.exec(phase.text)?.[0] ?? "", run);
 }
 
-/** Types the words into the chat, submits the form as it is, and plays the run to its result. */
-async function play(words: string, id: string, work: Work): Promise<string> {
+/** Types the command into the chat, submits the form as it is, and drives the run to its result. */
+async function play(command: string, id: string, work: Work): Promise<string> {
   const chat = page.frameLocator("#chat");
-  await chat.locator("#line").fill(`/vault ${words}`);
+  await chat.locator("#line").fill(`/vault ${command}`);
   await chat.locator("#line").press("Enter");
   await chat.getByRole("dialog").getByRole("button", { name: "Start" }).click();
   for (let before = ""; ;) {

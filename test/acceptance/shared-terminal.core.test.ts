@@ -39,8 +39,8 @@ describe("one terminal that many share", () => {
     const sees = async (what: RegExp): Promise<RegExpExecArray> =>
       await waitFor(`"${what.source}" in the terminal`, async () => what.exec(shown()) ?? undefined);
     const runId = (await sees(/(?<id>run-[a-z0-9]+):/u)).groups?.["id"] ?? "";
-    const answer = async (who: keyof typeof tokens, ...words: readonly string[]): Promise<string> => {
-      const said = await call([...words, "-c", config], { ...env, SEALWATCH_ID_TOKEN_FILE: tokens[who] });
+    const answer = async (who: keyof typeof tokens, ...commandArgs: readonly string[]): Promise<string> => {
+      const said = await call([...commandArgs, "-c", config], { ...env, SEALWATCH_ID_TOKEN_FILE: tokens[who] });
       return `${said.out}${said.err}`;
     };
     const approve = async (who: keyof typeof tokens): Promise<string> =>

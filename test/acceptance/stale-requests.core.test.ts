@@ -103,8 +103,8 @@ async function api({ id }: OpenRun, body?: object): Promise<{ readonly prompt?: 
   return (await (await fetch(`${world.app.address}/api/runs/${id}`, { headers, ...init })).json()) as object;
 }
 
-async function terminal(words: readonly string[]): Promise<unknown> {
-  return await call([...words, "--server", world.app.address, "--id-token-file", `${world.directory}/token`]);
+async function terminal(args: readonly string[]): Promise<unknown> {
+  return await call([...args, "--server", world.app.address, "--id-token-file", `${world.directory}/token`]);
 }
 
 /** Presses a button. If that opens a dialog, the result submits it. */

@@ -41,7 +41,7 @@ export type FakeNode = {
   /** Host of its API, as configured. */
   apiHost: string;
   state: FakeState;
-  /** Autopilot's word; undefined: it never heard of the node. */
+  /** According to autopilot; undefined: it never heard of the node. */
   healthy: boolean | undefined;
   /** How long autopilot has not heard of it; grows as time goes on. */
   silentMs: number;

@@ -191,8 +191,8 @@ describe("a client's answer", () => {
     { status: 500, type: "internal", reason: "server-error", retryable: true },
     { status: 401, type: "unauthorized", reason: "denied", retryable: false },
   ])("quotes Prometheus' error message for $type ($status)", async ({ status, type, reason, retryable }) => {
-    const words = `1:3: parse error\nwith ${TOKEN} and hvs.${"a".repeat(30)} in it`;
-    await using server = await startRawServer(json(status, { status: "error", errorType: type, error: words }));
+    const errorText = `1:3: parse error\nwith ${TOKEN} and hvs.${"a".repeat(30)} in it`;
+    await using server = await startRawServer(json(status, { status: "error", errorType: type, error: errorText }));
     const client = clientOf(server.address, LOGIN);
 
     const failure = await failureOf(client.query("x", { signal: NEVER }));

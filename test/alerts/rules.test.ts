@@ -74,7 +74,7 @@ describe("the alerts", () => {
     expect(alerts).toEqual(expect.arrayContaining(PROBLEMS.flatMap(({ alert }) => alert ?? [])));
   });
 
-  it("say each problem in its own words", () => {
+  it("use each problem's own text", () => {
     const unsaid = PROBLEMS.filter(({ alert, says, helps, hasOwnRule }) => {
       const text = Object.values(rules.find((rule) => rule.alert === alert)?.annotations ?? {}).join(" ");
       const plain = text.replaceAll(/\{\{ \S+[._](cluster|node|mount) \}\}/gu, "{$1}");

@@ -109,7 +109,7 @@ describe("/mcp", () => {
     expect(await use("clusters")).toEqual({ refused: expect.stringMatching(/may not use an assistant/u) });
   });
 
-  it("does not take the proxy's word in place of a token", async () => {
+  it("does not accept the proxy's header instead of a token", async () => {
     const answer = await fetch(`${world.app.address}/mcp`, { method: "POST", headers: world.as("bob") });
 
     expect(answer.status).toBe(401);

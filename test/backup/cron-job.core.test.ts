@@ -170,7 +170,7 @@ describe("a CronJob that cannot be read", () => {
       reason: "server-error",
       says: "answered 500",
     },
-  ])("is a failure after $name, in words without the token", async ({ answer, reason, says }) => {
+  ])("is a failure after $name, whose message omits the token", async ({ answer, reason, says }) => {
     const failure = await failureOf(answer);
 
     expect(failure).toMatchObject({ reason, message: expect.stringContaining(says) });

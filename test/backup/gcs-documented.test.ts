@@ -162,8 +162,8 @@ describe("Cloud Storage", () => {
     [400, "cloudKmsDisabledKey", "denied", "the Cloud KMS key cannot be used (cloudKmsDisabledKey)"],
     [429, "rateLimitExceeded", "rate-limited", "the server asks for fewer requests"],
     [400, "constructor", "refused", "the server said 400 constructor"],
-  ])("explains %d %s", async (status, word, reason, said) => {
-    await using server = await serve((_request, response) => json(response, status, errorOf(word)));
+  ])("explains %d %s", async (status, code, reason, said) => {
+    await using server = await serve((_request, response) => json(response, status, errorOf(code)));
 
     const failure = await failureOf(keysOf(gcsAt(server.endpoint, "bucket")));
 

@@ -30,7 +30,7 @@ function tallied(list: readonly Entry[]): BackupListing {
   return tally.listing();
 }
 
-/** The rule in plain words: sort by time and name, then leave out what has the newest's content. */
+/** The reference implementation: sort by time and name, then leave out what has the newest's content. */
 function expected(list: readonly Entry[]): Pick<BackupListing, "objects" | "newest" | "previous"> {
   const of = (kind: NameKind): BackupObject[] =>
     list.filter((entry) => entry.kind === kind).map(({ object }) => object);

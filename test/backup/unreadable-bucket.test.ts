@@ -6,7 +6,7 @@ import { openVerifier } from "../../src/app/backup-proofs.ts";
 import { openPlace } from "../../src/app/backups.ts";
 import { findLastGood } from "../../src/backup/last-good.ts";
 import { Backup } from "../../src/config/sections/backup/backup.ts";
-import { describeVerification } from "../../src/diagnosis/backup-words.ts";
+import { describeVerification } from "../../src/diagnosis/describe-backup.ts";
 
 const { signal } = new AbortController();
 

@@ -45,7 +45,7 @@ async function timed(task: () => unknown): Promise<number> {
 }
 
 /** Gives a call of the program, in a folder with these runbooks: `r0`, `r1` and so on. */
-async function command(name: string, runbooks: readonly string[], words: readonly string[]) {
+async function command(name: string, runbooks: readonly string[], args: readonly string[]) {
   const cwd = join(directory.path, name);
   await mkdir(join(cwd, "runbooks"), { recursive: true });
   for (const [index, text] of runbooks.entries()) await writeFile(join(cwd, `runbooks/r${index}.yaml`), text);
@@ -54,7 +54,7 @@ async function command(name: string, runbooks: readonly string[], words: readonl
   const access = { people: [{ name: "alice", role: "responder", cli: userInfo().username }] };
   await writeFile(join(cwd, "sealwatch.yaml"), JSON.stringify({ ...config, access, store: { path: "runs.db" } }));
   const env = { TOKEN: cluster.rootToken, NODE_COMPILE_CACHE: join(directory.path, "cache") };
-  return async () => await promisify(execFile)(process.execPath, [join(ROOT, "src/main.ts"), ...words], { cwd, env });
+  return async () => await promisify(execFile)(process.execPath, [join(ROOT, "src/main.ts"), ...args], { cwd, env });
 }
 
 async function filledStore(runs: number, name: string): Promise<string> {

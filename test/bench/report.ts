@@ -40,7 +40,7 @@ export function reportLimit(what: string, ours: number, atMost: number, unit: st
   reportRow({ what, unit, ours, target: { atMost, of: "ours" } });
 }
 
-/** Gives a line of the table as words. */
+/** Formats the cells of a table row. */
 export function lineOf(row: Row): readonly string[] {
   const { what, unit, ours, floor, target } = row;
   const bound = target && ("atMost" in target ? `<= ${target.atMost}` : `>= ${target.atLeast}`);

@@ -58,7 +58,7 @@ else {
   for (const line of lines)
     process.stdout.write(
       `${line
-        .map((word, column) => word.padEnd(widths[column] ?? 0))
+        .map((cell, column) => cell.padEnd(widths[column] ?? 0))
         .join("  ")
         .trimEnd()}\n`,
     );

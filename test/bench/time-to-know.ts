@@ -54,8 +54,8 @@ reportLimit("fault to page, cluster sealed", page, 45, "s");
 reportLimit("fault to Slack card, without Prometheus", Math.max(card, node, lost), 30, "s");
 reportLimit("pages and outage cards for an election and a restart", needless, 0, "");
 
-function hasCard(words: string): boolean {
-  return slack.messages().some(({ text }) => text.includes(words));
+function hasCard(phrase: string): boolean {
+  return slack.messages().some(({ text }) => text.includes(phrase));
 }
 
 async function secondsUntil(isThere: () => boolean): Promise<number> {

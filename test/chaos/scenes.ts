@@ -74,10 +74,10 @@ async function see(url: string, pattern: RegExp): Promise<void> {
   await waitFor(`${pattern.source} at ${url}`, look, { everyMs: 500 });
 }
 
-async function inTerminal({ replicas, env }: World, words: readonly string[]): Promise<string> {
+async function inTerminal({ replicas, env }: World, args: readonly string[]): Promise<string> {
   const main = join(packageRoot, "src", "main.ts");
   const options = { env, timeout: 120_000 };
-  const child = spawn(process.execPath, [main, ...words, "--config", replicas[0].configFile], options);
+  const child = spawn(process.execPath, [main, ...args, "--config", replicas[0].configFile], options);
   child.stdin.end();
   const [out, errors] = await Promise.all([text(child.stdout), text(child.stderr), once(child, "exit")]);
   return out + errors;

@@ -103,8 +103,8 @@ describe("without a configuration", () => {
 
     expect(await call(["run", "first-look"], env)).toMatchObject({ code: 0 });
     expect((await call(["run", "move-leader", "node=vault-0", "--dry-run"], env)).out).toContain("PLAN: 1 call");
-    for (const words of [["move-leader", "node=vault-0"], ["lease-explosion"], ["rotate-keyring", "--drill"]])
-      expect(await call(["run", ...words], env)).toMatchObject({
+    for (const args of [["move-leader", "node=vault-0"], ["lease-explosion"], ["rotate-keyring", "--drill"]])
+      expect(await call(["run", ...args], env)).toMatchObject({
         code: 2,
         err: expect.stringContaining("sealwatch init"),
       });
@@ -116,8 +116,8 @@ describe("without a configuration", () => {
     const env = { ...envOf(files), VAULT_TOKEN: files.cluster.rootToken };
     const stop = new AbortController();
     const { io, out } = captureIo();
-    const words = ["run", "move-leader", "node=vault-0", "--config", files.config];
-    const running = main(words, { io, env, signal: stop.signal });
+    const args = ["run", "move-leader", "node=vault-0", "--config", files.config];
+    const running = main(args, { io, env, signal: stop.signal });
     const runId = await waitFor("a gate", async () => /(?<=sealwatch approve )run-\w+/u.exec(out.join("\n"))?.[0]);
     const before = process.cwd();
     await rename(files.config, `${files.config}.away`);

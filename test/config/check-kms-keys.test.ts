@@ -54,9 +54,9 @@ describe("keys of auto-unseal in the configuration", () => {
     [transit({ mountPath: "../sys" }), "the path of a mount"],
     [{ ...pkcs11(), roundTrip: true }, "never logs in"],
     [pkcs11({ pin: SET }), "pin"],
-  ])("refuses %j", async (key, words) => {
+  ])("refuses %j", async (key, expected) => {
     expect(await load(key)).toMatchObject({
-      findings: expect.arrayContaining([expect.objectContaining({ message: expect.stringContaining(words) })]),
+      findings: expect.arrayContaining([expect.objectContaining({ message: expect.stringContaining(expected) })]),
     });
   });
 
@@ -68,10 +68,10 @@ describe("keys of auto-unseal in the configuration", () => {
     [transit({ tls: { caFile: "/run/ca.pem" } }), "/run/ca.pem"],
     [pkcs11(), "/lib/hsm.so"],
     [pkcs11(), "/usr/bin/pkcs11-tool"],
-  ])("only warns that %j lacks %s", async (key, words) => {
+  ])("only warns that %j lacks %s", async (key, expected) => {
     expect(await load(key)).toMatchObject({
       ok: true,
-      warnings: expect.arrayContaining([expect.objectContaining({ message: expect.stringContaining(words) })]),
+      warnings: expect.arrayContaining([expect.objectContaining({ message: expect.stringContaining(expected) })]),
     });
   });
 });

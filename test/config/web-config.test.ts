@@ -49,7 +49,7 @@ describeWith(["openssl"], "loadWebConfig", () => {
     expect(await load("{}")).toMatchObject({ tls: undefined, headers: {}, rateLimit: undefined });
   });
 
-  it("refuses a user who would be left out without a word, and everybody let in", async () => {
+  it("refuses a user who would be dropped silently, which would let everybody in", async () => {
     expect(await load(`basic_auth_users:\n  __proto__: ${HASH}\n`)).toEqual([
       expect.stringContaining("no user can be called __proto__; choose another name"),
     ]);

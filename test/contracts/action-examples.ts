@@ -74,7 +74,7 @@ export function exampleOf({ name }: Pick<Check | Action, "name">): Values {
   return (EXAMPLES as Readonly<Record<string, Values>>)[name] ?? {};
 }
 
-/** Gives the words by which an action's explanation names what its example is about: the node, or else the first value. */
+/** The text by which an action's explanation names its example's target: the node, or else the first value. */
 export function targetOf(action: Pick<Action, "name">): string {
   const example = exampleOf(action);
   const target = (example["node"] ?? Object.values(example)[0] ?? "") as string | number;

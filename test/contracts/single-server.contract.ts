@@ -63,8 +63,8 @@ export function singleServerContract(start: () => Promise<SingleServer>): void {
 
   describe.each(["configuration", "autopilot/state", "snapshot"])("asked for raft's %s", (path) => {
     it("has no such path, and we say that there is no raft", async () => {
-      const words = { errors: ["1 error occurred:\n\t* unsupported path\n\n"] };
-      expect(await call("GET", `sys/storage/raft/${path}`)).toEqual({ code: 404, body: words });
+      const errorBody = { errors: ["1 error occurred:\n\t* unsupported path\n\n"] };
+      expect(await call("GET", `sys/storage/raft/${path}`)).toEqual({ code: 404, body: errorBody });
       const reads = {
         configuration: async () => await node.raftConfiguration(),
         "autopilot/state": async () => await node.autopilotState(),

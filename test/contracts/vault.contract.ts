@@ -56,7 +56,7 @@ export function vaultContract(product: ServerLine, start: () => Promise<Contract
     await server[Symbol.asyncDispose]();
   });
 
-  describe("each node's own word", () => {
+  describe("each node's own status", () => {
     it("says of the active node that it is unsealed, active and part of the cluster", async () => {
       const active = await open().activeNode();
 
@@ -103,7 +103,7 @@ export function vaultContract(product: ServerLine, start: () => Promise<Contract
       await expect(standby?.leader()).rejects.toMatchObject({ reason: "sealed" });
     });
 
-    it("says of a stopped node that it is unreachable, with the cause in words", async () => {
+    it("reports a stopped node as unreachable, with the cause", async () => {
       const cluster = open();
       const [standby] = others(cluster, await cluster.activeNode());
       await server.stop(nameOf(standby));

@@ -63,7 +63,7 @@ export async function choices(query: string, view: View): Promise<string[]> {
   return z.array(z.string()).parse(await ask(view, `label/${label}/values`, parameters));
 }
 
-/** The word and the colour of a value. A missing one has the colour of the lowest threshold. */
+/** The text and the colour of a value. A missing one has the colour of the lowest threshold. */
 export function display(field: Json<FieldConfig>, value: number | undefined): { word?: string; color: string } {
   const step = field.thresholds?.steps.findLast((each) => (each.value ?? -Infinity) <= (value ?? -Infinity));
   const color = field.color?.fixedColor ?? step?.color ?? "green";

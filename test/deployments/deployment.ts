@@ -69,7 +69,7 @@ export async function watch(deployment: Pick<Deployment, "nodes" | "caFile" | "t
     directory: directory.path,
     terminal,
     scrape,
-    /** The problems by the server's word and by that of `status`, each as `name` or `name node`. */
+    /** The problems according to the server and to `status`, each as `name` or `name node`. */
     look: async () => {
       const page = await scrape();
       const { code, out } = await terminal("status", "--json");

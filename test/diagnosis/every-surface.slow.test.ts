@@ -9,7 +9,7 @@ import { COMMAND } from "../../src/slack/ids.ts";
 import { abortedBy, answeredBy, carryOut, doneBy } from "../runbooks/drills/carry-out.ts";
 import { startDrill, type DrillWorld } from "../runbooks/drills/drill-world.ts";
 import { closedByHand, sealedByTwo } from "../runbooks/drills/sealed-by-two.ts";
-import { wordsOf } from "../runbooks/drills/seen.ts";
+import { allTextOf } from "../runbooks/drills/seen.ts";
 import { postAlerts, startAlertmanager } from "../support/alertmanager.ts";
 import { openBaoForTest } from "../support/openbao.ts";
 import { ROLE, startPostgresql } from "../support/postgresql.ts";
@@ -21,11 +21,16 @@ import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { restart } from "../troubles/operator.ts";
 
 const SENTENCE = /Sealed on purpose by erin at [\d: -]+ UTC\. Do not unseal\./u;
-const WORDS = { meaning: "An intruder.", impact: "Vault stops.", verify: "It is sealed.", escalate: "Page security." };
+const RUNBOOK_TEXTS = {
+  meaning: "An intruder.",
+  impact: "Vault stops.",
+  verify: "It is sealed.",
+  escalate: "Page security.",
+};
 const WRAPPER = {
   id: "acme-emergency",
   title: "Emergency seal",
-  ...WORDS,
+  ...RUNBOOK_TEXTS,
   rollback: "Reopen it.",
   inputs: { cluster: { type: "cluster" } },
   steps: [{ id: "shipped", include: "emergency-seal" }],
@@ -118,7 +123,7 @@ describeOnBoth(["vault", "openbao", "prometheus", "postgresql"], "a seal by a te
     );
     for (const command of ["runbook sealed-node prod vault-1", "runbook no-leader prod"]) {
       const { ended } = await carryOut(world, { command }, {});
-      expect([ended.run, wordsOf(ended)]).toMatchObject([{ result: "stopped" }, expect.stringMatching(SENTENCE)]);
+      expect([ended.run, allTextOf(ended)]).toMatchObject([{ result: "stopped" }, expect.stringMatching(SENTENCE)]);
     }
 
     await Promise.all(world.cluster.nodes.map(async (node) => await restart(node)));
@@ -165,7 +170,7 @@ describeWith(["openbao", "alertmanager"], "what alerts", () => {
     await kms.call(active, "DELETE", "transit/keys/unseal-prod/soft-delete");
 
     const { ended } = await carryOut(world, { command: "runbook upgrade prod version=2.8.0 snapshot=before.snap" }, {});
-    expect([ended.run, wordsOf(ended)]).toMatchObject([
+    expect([ended.run, allTextOf(ended)]).toMatchObject([
       { result: "stopped" },
       expect.stringContaining("a node that restarts now cannot unseal"),
     ]);

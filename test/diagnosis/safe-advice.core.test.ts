@@ -150,7 +150,7 @@ const BANNED_AS = { wipe: "restart", stop: "restart" };
 
 /** The orders on screen that another problem on screen forbids, or that leave fewer than two unsealed nodes. */
 function contradictions({ problems, nodes }) {
-  const open = nodes.filter(({ word }) => word?.state === "active" || word?.state === "standby");
+  const open = nodes.filter(({ status }) => status?.state === "active" || status?.state === "standby");
   return problems.flatMap((found) => {
     const [kind] = ordersIn(found.helps);
     const remedy = BANNED_AS[kind] ?? kind;
@@ -171,7 +171,7 @@ function contradictions({ problems, nodes }) {
   });
 }
 
-const isAway = ({ contact, word }) => contact === "closed" || word?.state === "sealed";
+const isAway = ({ contact, status }) => contact === "closed" || status?.state === "sealed";
 
 describe("on any picture", () => {
   it("no advice orders what another problem forbids, or what costs the quorum", () => {

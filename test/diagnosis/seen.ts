@@ -5,7 +5,7 @@ import { followLeaderless, followProgress } from "../../src/diagnosis/facts/prog
 import { followShares } from "../../src/diagnosis/facts/seal.ts";
 import { judge, type FoundProblem, type Judgement, type Memory } from "../../src/diagnosis/judge.ts";
 import { findLead, type Lead } from "../../src/diagnosis/lead.ts";
-import type { NodeView, Silence, Word } from "../../src/diagnosis/picture.ts";
+import type { NodeView, Silence, NodeStatus } from "../../src/diagnosis/picture.ts";
 import type { ProblemTraits } from "../../src/diagnosis/problem-traits.ts";
 import { defineProblem, type Problem, type Seen } from "../../src/diagnosis/problem.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
@@ -22,7 +22,7 @@ export const OUR_ID = "11111111-2222-3333-4444-555555555555";
 export type NodeSketch =
   | Silence
   | { readonly silence: Silence; readonly view: ViewSketch }
-  | (Partial<Pick<Word, "state" | "version">> & {
+  | (Partial<Pick<NodeStatus, "state" | "version">> & {
       readonly health?: Partial<SysHealth>;
       readonly seal?: Partial<SysSealStatus>;
       readonly leader?: Partial<SysLeader>;
@@ -30,7 +30,7 @@ export type NodeSketch =
       readonly view?: ViewSketch;
     });
 
-type ViewSketch = Partial<Omit<NodeView, "contact" | "word" | "why">>;
+type ViewSketch = Partial<Omit<NodeView, "contact" | "status" | "why">>;
 
 /** A certificate that is good for two months, and what differs. */
 export const certificate = (differs: Partial<ListenerCertificate> = {}): ListenerCertificate => {
@@ -138,7 +138,7 @@ function nodeView(name: string, sketch: NodeSketch): NodeView {
   }
   const state = sketch.state ?? (name === "vault-0" ? "active" : "standby");
   const version = sketch.version ?? "2.2.2";
-  const word: Word = {
+  const status: NodeStatus = {
     state,
     version,
     health: { ...healthOf(state, version), ...sketch.health },
@@ -146,16 +146,16 @@ function nodeView(name: string, sketch: NodeSketch): NodeView {
     leader: isUnsealed(state) ? { ...leaderOf(state), ...sketch.leader } : undefined,
   };
   const kin = isUnsealed(state) ? "ours" : "unsaid";
-  return { ...seenOfIt, kin, ...sketch.view, contact: "answers", word };
+  return { ...seenOfIt, kin, ...sketch.view, contact: "answers", status };
 }
 
-function isUnsealed(state: Word["state"]): boolean {
+function isUnsealed(state: NodeStatus["state"]): boolean {
   return state === "active" || state === "standby" || state === "unsealed";
 }
 
 const CODES = { active: 200, standby: 429, unsealed: 429, sealed: 503, uninitialized: 501, removed: 530 } as const;
 
-function healthOf(state: Word["state"], version: string): SysHealth {
+function healthOf(state: NodeStatus["state"], version: string): SysHealth {
   return {
     statusCode: CODES[state],
     initialized: state !== "uninitialized",
@@ -174,7 +174,7 @@ function healthOf(state: Word["state"], version: string): SysHealth {
   };
 }
 
-function sealOf(state: Word["state"], version: string): SysSealStatus {
+function sealOf(state: NodeStatus["state"], version: string): SysSealStatus {
   return {
     type: "shamir",
     initialized: state !== "uninitialized",
@@ -193,7 +193,7 @@ function sealOf(state: Word["state"], version: string): SysSealStatus {
   };
 }
 
-function leaderOf(state: Word["state"]): SysLeader {
+function leaderOf(state: NodeStatus["state"]): SysLeader {
   return {
     haEnabled: true,
     isSelf: state === "active",

@@ -49,7 +49,7 @@ describe.each([
       const nodes = { "vault-0": turn === 0 ? {} : "silent", "vault-1": standby, "vault-2": standby } as const;
       const sketch = { at: NOW + turn * 10_000, nodes, last: before?.last ?? {} };
       const [reads, look] = [readsOf(answered), seen(sketch)];
-      const leader = async () => ({ ...look.nodes[1].word.leader, ...meanwhile });
+      const leader = async () => ({ ...look.nodes[1].status.leader, ...meanwhile });
       const cluster = { node: (name: string) => ({ ...reads.cluster.node(name), leader }) };
       const { lead } = await withLead({ ...reads, cluster }, look);
       ({ judgement: reported, memory: before } = judge(PROBLEMS, seen({ ...sketch, lead }), before));
@@ -151,6 +151,6 @@ describe("standbys that may not reach the leader", () => {
 
 it("does not say that there is no leader because sys/leader times out on every node", () => {
   const refusals = [{ path: "sys/leader", reason: "timeout" }];
-  const nodes = seen().nodes.map((node) => ({ ...node, refusals, word: { ...node.word, leader: undefined } }));
+  const nodes = seen().nodes.map((node) => ({ ...node, refusals, status: { ...node.status, leader: undefined } }));
   expect(findLead(nodes)).toEqual({ by: "unknown" });
 });

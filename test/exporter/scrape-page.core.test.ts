@@ -51,9 +51,9 @@ const dying: AnswerMetrics = (response) => {
   response.write(`${PAGE}# TYPE vault_z gauge\nvault_z 1`, () => response.destroy());
 };
 const failing =
-  (code: number, words: string): AnswerMetrics =>
+  (code: number, message: string): AnswerMetrics =>
   (response: ServerResponse) => {
-    response.writeHead(code, { "Content-Type": "application/json" }).end(JSON.stringify({ errors: [words] }));
+    response.writeHead(code, { "Content-Type": "application/json" }).end(JSON.stringify({ errors: [message] }));
   };
 
 describe("a scrape with passthrough", () => {

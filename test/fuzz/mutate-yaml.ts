@@ -2,8 +2,7 @@ import { parse } from "yaml";
 import type { Dice } from "../support/dice.ts";
 import { mutateJson, mutateText } from "./mutate.ts";
 
-/** Words of YAML itself. */
-const YAML_WORDS = [
+const YAML_TOKENS = [
   ": ",
   "- ",
   "  ",
@@ -33,7 +32,7 @@ type Texts = { readonly valid: readonly string[]; readonly all: readonly string[
  */
 export function createYamlMutator({ valid, all, words }: Texts): (dice: Dice) => string {
   const values = valid.map((text) => parse(text) as unknown);
-  const withYaml = [...YAML_WORDS, ...words];
+  const withYaml = [...YAML_TOKENS, ...words];
   return (dice) =>
     dice.chance(0.6)
       ? JSON.stringify(mutateJson(dice, dice.pick(values), words))

@@ -87,8 +87,8 @@ describe("a key of Azure Key Vault, as documented", () => {
     ["an outage", { key: refusal(503, "ServiceUnavailable") }, "unavailable", "the vault said 503"],
     ["deleted keys that are kept from sealwatch", { key: GONE, deleted: FORBIDDEN }, "missing", "may be soft-deleted"],
     ["another server's answer", { key: [200, { hello: "world" }] }, "unknown", "the answer is not one of this service"],
-  ])("says what is meant by %s", async (_, vault, condition, words) => {
-    expect(await readOnce(await keyAt(vault))).toMatchObject({ condition, says: expect.stringContaining(words) });
+  ])("says what is meant by %s", async (_, vault, condition, message) => {
+    expect(await readOnce(await keyAt(vault))).toMatchObject({ condition, says: expect.stringContaining(message) });
   });
 
   it.each([

@@ -107,10 +107,10 @@ describe("a key of Google Cloud KMS, as documented", () => {
       "API is disabled",
     ],
     ["another server's answer", [200, { hello: "world" }], "unknown", "the answer is not one of this service"],
-  ])("says what is meant by %s", async (_, answer, condition, words) => {
+  ])("says what is meant by %s", async (_, answer, condition, message) => {
     expect(await readOnce(await keyAt({ key: answer }))).toMatchObject({
       condition,
-      says: expect.stringContaining(words),
+      says: expect.stringContaining(message),
     });
   });
 

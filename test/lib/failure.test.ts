@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { FailureError, toFailure } from "../../src/lib/failure.ts";
 
 describe("toFailure", () => {
-  it("keeps the reason, the words and whether a retry makes sense, and drops the cause", () => {
+  it("keeps the reason, the message and whether a retry makes sense, and drops the cause", () => {
     const failure = {
       reason: "timeout",
       retryable: true,

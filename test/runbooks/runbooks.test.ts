@@ -53,7 +53,7 @@ describe.each(files)("runbooks/$file", ({ file, text }) => {
     expect(findSecret(text)).toBeUndefined();
   });
 
-  it("chooses the words of every check and wait by what it read", () => {
+  it("chooses the text of every check and wait by what it read", () => {
     const texts = allSteps({ runbook: bookOf(text), included: {} }).flatMap(({ path, step }) => {
       const shown =
         "wait" in step ? step.progress : "check" in step && step.expect !== undefined ? step.shows : undefined;
@@ -62,7 +62,7 @@ describe.each(files)("runbooks/$file", ({ file, text }) => {
     expect(texts.filter(({ shown }) => !/\b(?:result|steps)\./u.test(shown))).toEqual([]);
   });
 
-  it("says of every check with an expectation which outcome its words describe", () => {
+  it("says of every check with an expectation which outcome its text describes", () => {
     const steps = allSteps({ runbook: bookOf(text), included: {} });
     const unclear = steps.filter(({ step }) => "expect" in step && typeof step.shows === "string");
     expect(unclear.map(({ path }) => path)).toEqual([]);

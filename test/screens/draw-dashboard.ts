@@ -79,8 +79,8 @@ function drawPanel(panel: PlacedPanel, series: readonly Series[], marks: readonl
 
 type Plot = { readonly x: (time: number) => number; readonly view: View; readonly bottom: number };
 
-const text = (words: string, x: number, y: number, more = ""): string =>
-  `<text x="${x}" y="${y}" ${more}>${words}</text>`;
+const text = (content: string, x: number, y: number, more = ""): string =>
+  `<text x="${x}" y="${y}" ${more}>${content}</text>`;
 
 function lines(field: Field, series: readonly Series[], marks: readonly Mark[], { x, view, bottom }: Plot): string[] {
   const values = series.flatMap(({ points }) => points.map(([, value]) => value)).filter(Number.isFinite);

@@ -86,7 +86,7 @@ describe("the form that an alert's button opened", () => {
     expect(world.runs.started.map(({ inputs }) => inputs)).toEqual([{ cluster: "prod", node: "vault-1" }]);
   });
 
-  it("starts one run when two people submit it, and closes with a word for the second", async () => {
+  it("starts one run when two people submit it, and closes with a message for the second", async () => {
     await using world = await openWorld({ match: () => ({ runbook: runbook.id, inputs: { cluster: "prod" } }) });
     startSlowly(world.runs);
     await world.alerts.put(alertGroup());

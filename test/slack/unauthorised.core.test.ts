@@ -5,7 +5,7 @@ import { RUN } from "./guarded-run.ts";
 import { openGuarded, type Guarded, type Mode } from "./guarded-world.ts";
 import { textOf } from "./world.ts";
 
-/** Who pressed or submitted what; the words that they alone read. */
+/** Who pressed or submitted what; the private reply that they get. */
 type Attempt = {
   readonly name: string;
   readonly who: string;

@@ -93,7 +93,7 @@ describeWith(["prometheus", "alertmanager"], "Prometheus with Alertmanager", () 
     expect(await prometheus.waitForAlert("Broken", "firing")).toHaveLength(1);
   });
 
-  it("shows Prometheus' own words when a rule file is broken", async () => {
+  it("shows Prometheus' own message when a rule file is broken", async () => {
     await using directory = await temporaryDirectory();
     const rule = join(directory.path, "broken.rules.yaml");
     await writeFile(rule, rules("this is no expression"));

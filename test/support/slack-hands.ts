@@ -177,7 +177,7 @@ async function submit(
   person: PersonName,
   form: string,
   values: Readonly<Record<string, string>>,
-  word: string,
+  successText: string,
 ): Promise<string> {
   const [block = ""] = Object.keys(values);
   const view = await waitFor(
@@ -190,7 +190,7 @@ async function submit(
   );
   const hands = world.slack.as(PEOPLE[person]);
   const outcome = await hands.submit(view.id, values);
-  if (outcome.outcome !== "errors") return word;
+  if (outcome.outcome !== "errors") return successText;
   await hands.close(view.id);
   return Object.values(outcome.errors).join(" ");
 }

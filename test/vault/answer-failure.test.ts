@@ -188,7 +188,7 @@ describe("answerFailure", () => {
     });
   });
 
-  it("shows words in plain text, and no page of HTML", () => {
+  it("shows a plain-text message, but not an HTML page", () => {
     const message = (text: string) =>
       answerFailure(CALL, { statusCode: 502, headers: {}, text, body: undefined }).message;
     expect(message("upstream is\n away")).toContain('server error "upstream is away" (502)');
@@ -206,7 +206,7 @@ describe("answerFailure", () => {
     expect(answerFailure(CALL, answer(400, ["\u001B[2Jall\u0000is\r\nwell"])).message).toContain('"[2Jall is well"');
   });
 
-  it("shortens and redacts Vault's words", () => {
+  it("shortens and redacts Vault's message", () => {
     const failure = answerFailure(CALL, answer(400, [`hvs.${"a".repeat(30)} ${"long ".repeat(100)}`]));
     expect(failure.message).toContain("<redacted Vault token> long");
     expect(failure.message.length).toBeLessThan(400);

@@ -29,7 +29,7 @@ describe("thrownFailure", () => {
       why: "TLS to https://v:8200 failed (ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED); check tls.certFile and tls.keyFile: the server may want a client certificate",
     },
     { code: "EWHATEVER", why: "the connection to https://v:8200 failed (EWHATEVER); check the server" },
-  ])("says $code in words", ({ code, why }) => {
+  ])("explains $code", ({ code, why }) => {
     const failure = connectionFailure(CALL, LIMITS, Object.assign(new Error("x"), { code }));
     expect(failure).toMatchObject({
       reason: "unreachable",

@@ -88,7 +88,7 @@ describe("a person who is signed in", () => {
     expect([gateOf(again)?.id, again.run.assignee.name]).toEqual(["down.2", "erin"]);
   });
 
-  it("finds a run by its words", async () => {
+  it("finds a run by search terms", async () => {
     const { runId } = await startToGate(world);
 
     expect(await pageAt(world, "/runs?q=ALICE+leadership", world.as("dave"))).toContain(runId);

@@ -1,6 +1,6 @@
 import { isBehind } from "../../src/diagnosis/firing.ts";
 import { ALERTS_OF_A_SEAL } from "../../src/diagnosis/on-purpose.ts";
-import { fill, REMEDY_WORDS, type Problem, type Remedy } from "../../src/diagnosis/problem.ts";
+import { fill, REMEDY_LABELS, type Problem, type Remedy } from "../../src/diagnosis/problem.ts";
 import { sealedOnPurpose } from "../../src/diagnosis/problems/sealed-on-purpose.ts";
 import { formatDuration } from "../../src/lib/duration.ts";
 import { generatedNote } from "../docs/markdown.ts";
@@ -69,7 +69,7 @@ function ruleOf(problem: Problem, takesNode: (runbook: string) => boolean): stri
 
 /** `labels` is the template's variable for the labels of the problem's series. */
 function adviceOf({ name, helps, orders, forbids = {} }: Problem, labels = "$labels"): string {
-  const not = Object.entries(forbids).map(([remedy, why]) => `No ${REMEDY_WORDS[remedy as Remedy]} now: ${why}.`);
+  const not = Object.entries(forbids).map(([remedy, why]) => `No ${REMEDY_LABELS[remedy as Remedy]} now: ${why}.`);
   const series = `sealwatch_problem_advice_withheld{vault_cluster=%q,vault_node=%q,problem='${name}'}`;
   const rest = orders.reduce((left, { text }) => left.replace(text, ""), helps);
   const safe = `${rest} ${WITHHELD}`.replaceAll(/ +/gu, " ").trim();
@@ -81,14 +81,14 @@ function adviceOf({ name, helps, orders, forbids = {} }: Problem, labels = "$lab
 const MARK = /^( +(?:Next: )?\{\{\/\* (says|helps) \*\/\}\}).*$/gmu;
 
 /** Writes the sentences of each alert's problems into a rule file. Prometheus picks one by `sealwatch_problem`. */
-export function withProblemWords(file: string, problems: readonly Problem[]): string {
+export function withProblemTexts(file: string, problems: readonly Problem[]): string {
   return file
     .split(/^(?= +- alert: )/mu)
-    .map((rule) => ruleWithWords(rule, problems))
+    .map((rule) => ruleWithTexts(rule, problems))
     .join("");
 }
 
-function ruleWithWords(rule: string, problems: readonly Problem[]): string {
+function ruleWithTexts(rule: string, problems: readonly Problem[]): string {
   const [, alertName = ""] = /^ +- alert: (\w+)/u.exec(rule) ?? [];
   const own = problems.filter((problem) => problem.hasOwnRule !== true && isBehind(alertName, problem));
   const labels = rule.includes("max by (vault_cluster, vault_node")
@@ -98,11 +98,11 @@ function ruleWithWords(rule: string, problems: readonly Problem[]): string {
   const query = `printf "sealwatch_problem{${matchers.join(",")}}" ${labels.map((label) => `$labels.${label}`).join(" ")}`;
   return rule.replaceAll(MARK, (_line, mark: string, part: string) => {
     const cases = own.map((problem) => {
-      const words = inTemplate(
+      const text = inTemplate(
         part === "says" ? problem.says : adviceOf(problem, "$found.Labels"),
         "{{ $found.Labels.vault_node }}",
       );
-      return `{{ if eq $found.Labels.problem "${problem.name}" }}${words}{{ end }}`;
+      return `{{ if eq $found.Labels.problem "${problem.name}" }}${text}{{ end }}`;
     });
     if (!ALERTS_OF_A_SEAL.has(alertName))
       return `${mark}{{ with ${query} | query }}{{ $found := first . }}${cases.join("")}{{ else -}}`;

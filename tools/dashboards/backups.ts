@@ -11,7 +11,7 @@ const interval = highest("sealwatch_backup_interval_seconds", "destination");
 /** By destination, judged as the alert VaultBackupStale does. */
 const state = {
   query: `2 * (abs(time() - ${written}) > bool 2 * ${interval}) or 0 * ${interval} + 1`,
-  words: { 0: ["recent", "green"], 1: ["not listed", "orange"], 2: ["overdue", "red"] },
+  valueLabels: { 0: ["recent", "green"], 1: ["not listed", "orange"], 2: ["overdue", "red"] },
   empty: "no destination is known",
   runbook: "stale-backup",
 } as const;
@@ -37,7 +37,7 @@ const newest = stat({
   description: "What was written since then is lost with the cluster's storage. Negative: a clock is wrong.",
   query: { "{{destination}}": orNever(`time() - ${written}`, written) },
   unit: "s",
-  words: { [NEVER]: ["none", "red"] },
+  valueLabels: { [NEVER]: ["none", "red"] },
   empty: "no destination listed",
   runbook: "stale-backup",
 });
@@ -57,7 +57,12 @@ const verified = stat({
       `1 + ${unverified}`,
     ].join(" or "),
   },
-  words: { 0: ["verified", "green"], 1: ["not read", "text"], 2: ["unverified", "orange"], 3: ["corrupt", "red"] },
+  valueLabels: {
+    0: ["verified", "green"],
+    1: ["not read", "text"],
+    2: ["unverified", "orange"],
+    3: ["corrupt", "red"],
+  },
   empty: "no backup, or opaque",
   runbook: "stale-backup",
 });
@@ -96,7 +101,7 @@ const oldest = stat({
   description: "How far back a restore can go.",
   query: { "{{destination}}": orNever(`time() - ${oldestWritten}`, oldestWritten) },
   unit: "s",
-  words: { [NEVER]: ["none", "red"] },
+  valueLabels: { [NEVER]: ["none", "red"] },
   empty: "no destination listed",
 });
 
@@ -106,7 +111,7 @@ const restored = stat({
   query: {
     "{{destination}}": `${highest("sealwatch_restore_drill_last_success", "destination")} or (${highest("sealwatch_restore_drill_last_timestamp_seconds", "destination")} == 0) + ${NEVER}`,
   },
-  words: { 1: ["passed", "green"], 0: ["failed", "red"], [NEVER]: ["never", "orange"] },
+  valueLabels: { 1: ["passed", "green"], 0: ["failed", "red"], [NEVER]: ["never", "orange"] },
   empty: "the store cannot be read",
 });
 
@@ -117,7 +122,7 @@ const sinceRestored = stat({
   description: "With `restoreDrill.every`, VaultRestoreDrillOverdue fires when no destination's drill is that recent.",
   query: { "{{destination}}": orNever(`time() - ${passedAt}`, passedAt) },
   unit: "s",
-  words: { [NEVER]: ["never", "orange"] },
+  valueLabels: { [NEVER]: ["never", "orange"] },
   empty: "the store cannot be read",
 });
 
@@ -174,7 +179,7 @@ const drills = table({
   link: ["runbook", "/runbooks/<runbook>"],
   unit: "s",
   colors: ["red", [0, "orange"], [14 * DAY, "green"]],
-  words: { [NEVER]: ["never practised", "orange"] },
+  valueLabels: { [NEVER]: ["never practised", "orange"] },
   empty: "No runbook has drillEvery, or the store cannot be read.",
 });
 

@@ -20,7 +20,7 @@ export const auditState = stat({
     `1 + (${devices} == 0)`,
     suspected,
   ].join("\nor "),
-  words: {
+  valueLabels: {
     0: ["works", "green"],
     1: ["no device", "orange"],
     2: ["a device fails", "orange"],

@@ -12,7 +12,7 @@ const serving = stat({
   title: "Cluster",
   description: "Whether exactly one node says that it is active. Without one, no request is served.",
   query: highest("sealwatch_cluster_active_nodes"),
-  words: { 0: ["no active node", "red"], 1: ["has a leader", "green"], 2: ["two leaders", "red"] },
+  valueLabels: { 0: ["no active node", "red"], 1: ["has a leader", "green"], 2: ["two leaders", "red"] },
   colors: ["red"],
   empty: "not scraped",
   runbook: "no-leader",
@@ -97,7 +97,7 @@ const keyService = stat({
   description:
     "Whether the active node could use the KMS or HSM that unseals it. Vault checks every 10 minutes, so a new leader may not say yet.",
   query: lowest("sealwatch_kms_healthy"),
-  words: { 0: ["failing", "red"], 1: ["works", "green"] },
+  valueLabels: { 0: ["failing", "red"], 1: ["works", "green"] },
   empty: "Shamir, or not checked",
   runbook: "kms-unavailable",
 });
@@ -110,7 +110,12 @@ const kmsKey = stat({
   query: {
     "{{key}}": `2 * max by (key) (${keyIn("pending-deletion")} == 1) or min by (key) (${keyIn("enabled")}) or 0 * ${highest("sealwatch_kms_key_read_success", "key")} + 3`,
   },
-  words: { 0: ["not usable", "red"], 1: ["enabled", "green"], 2: ["to be deleted", "red"], 3: ["unknown", "orange"] },
+  valueLabels: {
+    0: ["not usable", "red"],
+    1: ["enabled", "green"],
+    2: ["to be deleted", "red"],
+    3: ["unknown", "orange"],
+  },
   empty: "needs kmsKeys",
   runbook: "kms-unavailable",
 });
@@ -134,7 +139,7 @@ const replication = stat({
   title: "Link to the primary",
   description: "Whether this cluster, as a secondary of Vault Enterprise, is connected to its primary.",
   query: { "{{replication}}": lowest("sealwatch_replication_connected", "replication") },
-  words: { 0: ["broken", "red"], 1: ["connected", "green"] },
+  valueLabels: { 0: ["broken", "red"], 1: ["connected", "green"] },
   empty: "Enterprise secondary only",
 });
 

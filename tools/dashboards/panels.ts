@@ -25,7 +25,7 @@ export type Panel = Json<Omit<Grafana.Panel, "targets">> & {
 /** `text` is the theme's colour of plain text. */
 type Color = "green" | "orange" | "red" | "blue" | "purple" | "gray" | "text";
 
-type Word = readonly [text: string, color: Color];
+type ValueLabel = readonly [text: string, color: Color];
 
 type Content = {
   readonly title: string;
@@ -36,8 +36,8 @@ type Content = {
   readonly unit?: "s" | "bytes" | "percentunit" | "reqps" | "ops" | "none";
   /** The colour of all values, then each value from which another colour holds. */
   readonly colors?: readonly [Color, ...(readonly [from: number, color: Color])[]];
-  /** Words in the place of values. */
-  readonly words?: Readonly<Record<number, Word>>;
+  /** Labels shown instead of values. */
+  readonly valueLabels?: Readonly<Record<number, ValueLabel>>;
   /** The runbook that answers a bad value. */
   readonly runbook?: string;
 };
@@ -70,7 +70,7 @@ export function stat(content: Content & { readonly query: Queries }): Panel {
 }
 
 /** Values over time. Gaps stay gaps, and the axis includes 0. */
-export function graph(content: Omit<Content, "colors" | "words"> & { readonly query: Queries }): Panel {
+export function graph(content: Omit<Content, "colors" | "valueLabels"> & { readonly query: Queries }): Panel {
   const options: Json<Graph.Options> = {
     legend: { showLegend: true, displayMode: "list", placement: "bottom", calcs: [] },
     tooltip: { mode: "multi", sort: "desc" },
@@ -89,11 +89,11 @@ export function graph(content: Omit<Content, "colors" | "words"> & { readonly qu
   };
 }
 
-type TimelineContent = Omit<Content, "colors" | "unit" | "words"> & {
+type TimelineContent = Omit<Content, "colors" | "unit" | "valueLabels"> & {
   /** The label that names a row. */
   readonly label: string;
   /** Each state with the query that has series while it holds. If replicas disagree, the later state is shown. */
-  readonly states: readonly (readonly [...Word, query: string])[];
+  readonly states: readonly (readonly [...ValueLabel, query: string])[];
   /** A selector whose series name the rows, also while no state holds. */
   readonly rows: string;
 };
@@ -115,13 +115,13 @@ export function timeline({ label, states, rows, ...content }: TimelineContent): 
   const numbered = states.map(([, , query], index) => `${index} * group by (${label}) (${query})`);
   const unknown = `${UNKNOWN} * group by (${label}) (last_over_time(${rows}[$__range] @ end()))`;
   const words = Object.fromEntries(states.map(([text, color], index) => [index, [text, color] as const]));
-  const defaults = field({ ...content, words: { ...words, [UNKNOWN]: ["unknown", "gray"] } });
+  const defaults = field({ ...content, valueLabels: { ...words, [UNKNOWN]: ["unknown", "gray"] } });
   return {
     ...heading("state-timeline", content),
     height: 7,
     targets: targets({ [`{{${label}}}`]: [...numbered.toReversed(), unknown].join("\nor ") }, "range"),
     options,
-    // Coloured by thresholds, a timeline would show their ranges instead of the words.
+    // Coloured by thresholds, a timeline would show their ranges instead of the labels.
     fieldConfig: { defaults: { ...defaults, color: { mode: "fixed", fixedColor: "gray" }, custom }, overrides: [] },
   };
 }
@@ -215,10 +215,12 @@ function targets(queries: Queries, kind: "instant" | "range"): readonly Target[]
 /** Below every value that a query gives. */
 const LOWEST = -1e15;
 
-function field({ empty, unit, colors, words = {} }: Content): Json<Grafana.FieldConfig> {
+function field({ empty, unit, colors, valueLabels = {} }: Content): Json<Grafana.FieldConfig> {
   const [lowest, ...higher] = colors ?? [];
   const steps = lowest === undefined ? [] : [[LOWEST, lowest] as const, ...higher];
-  const options = Object.fromEntries(Object.entries(words).map(([value, [text, color]]) => [value, { text, color }]));
+  const options = Object.fromEntries(
+    Object.entries(valueLabels).map(([value, [text, color]]) => [value, { text, color }]),
+  );
   return {
     noValue: empty,
     unit: unit ?? "short",

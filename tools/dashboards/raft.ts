@@ -37,7 +37,7 @@ const autopilot = stat({
   title: "Autopilot",
   description: "Whether autopilot on the active node calls every server healthy. It notices a dead one after 10 s.",
   query: lowest("sealwatch_raft_autopilot_healthy"),
-  words: { 0: ["unhealthy", "red"], 1: ["healthy", "green"] },
+  valueLabels: { 0: ["unhealthy", "red"], 1: ["healthy", "green"] },
   empty: NO_RAFT,
   runbook: "diagnose",
 });
@@ -60,7 +60,7 @@ const members = table({
   description: "Raft's members as they are now. One without a node is not in sealwatch's configuration.",
   query: `min by (raft_node_id, vault_node, raft_status) (sealwatch_raft_peer_healthy{${NODES}} * ignoring (raft_status, node_status) group_right sealwatch_raft_peer_status_info{${NODES}})`,
   columns: { raft_node_id: "Member", vault_node: "Node", raft_status: "Role", Value: "Health" },
-  words: { 0: ["unhealthy", "red"], 1: ["healthy", "green"] },
+  valueLabels: { 0: ["unhealthy", "red"], 1: ["healthy", "green"] },
   empty: NEEDS_RAFT,
   runbook: "lost-member",
 });

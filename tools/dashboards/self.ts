@@ -24,7 +24,7 @@ const configuration = stat({
     "Whether every replica uses its configuration and runbooks as they are. Its start page says what is wrong.",
   query:
     "0 * max(sealwatch_misconfigured) or min(sealwatch_config_last_reload_successful * sealwatch_runbooks_last_reload_successful)",
-  words: { 0: ["invalid", "red"], 1: ["valid", "green"] },
+  valueLabels: { 0: ["invalid", "red"], 1: ["valid", "green"] },
   empty: "not scraped",
 });
 
@@ -32,7 +32,7 @@ const store = stat({
   title: "Store",
   description: "Whether every replica could read the open runs at its last scrape.",
   query: "min(sealwatch_runs_readable)",
-  words: { 0: ["unreadable", "red"], 1: ["readable", "green"] },
+  valueLabels: { 0: ["unreadable", "red"], 1: ["readable", "green"] },
   empty: "not scraped or started",
 });
 
@@ -40,7 +40,7 @@ const slack = stat({
   title: "Slack",
   description: "Whether Slack can reach at least one replica, and answers the replica that sends.",
   query: "2 * (max(sealwatch_slack_away) == 1) or max(sealwatch_slack_connected)",
-  words: { 0: ["disconnected", "red"], 1: ["connected", "green"], 2: ["does not answer", "red"] },
+  valueLabels: { 0: ["disconnected", "red"], 1: ["connected", "green"], 2: ["does not answer", "red"] },
   empty: "not configured or scraped",
 });
 
@@ -49,7 +49,7 @@ const token = stat({
   description: "What is left of sealwatch's token for the chosen cluster. A token that is renewed starts over.",
   query: `${lowest("sealwatch_token_ttl_seconds")} or (${highest("sealwatch_token_expires")} == 0) - 1`,
   unit: "s",
-  words: { [-1]: ["never", "orange"] },
+  valueLabels: { [-1]: ["never", "orange"] },
   empty: "cannot be looked up",
 });
 

@@ -57,11 +57,11 @@ To see alerts fire on a test cluster, \`--speed 60\` divides every \`for\`, rang
 
 function alertRow({ alert, for: wait, labels, annotations }: Rule): readonly string[] {
   const runbooks = (labels.runbook ?? "").split(/\{\{.*?\}\}/u).filter((id) => id !== "");
-  return [`\`${alert}\``, wait, runbooks.join(" or "), inPlainWords(annotations.summary)];
+  return [`\`${alert}\``, wait, runbooks.join(" or "), stripTemplate(annotations.summary)];
 }
 
-/** A summary without its template. Of a choice among problems it keeps the words for none; of another, all branches. */
-function inPlainWords(summary: string): string {
+/** A summary without its template. Of a choice among problems it keeps the fallback text; of another, all branches. */
+function stripTemplate(summary: string): string {
   return summary
     .replace(/^\{\{\/\* says \*\/\}\}.*\{\{ else -\}\}\s*/u, "")
     .replaceAll(/\{\{ (?:or )?\$labels\.(?:vault_)?(\w+) [^}]*\}\}/gu, "*$1*")

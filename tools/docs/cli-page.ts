@@ -12,7 +12,7 @@ const SHARED: ReadonlyMap<string, string> = new Map([
 /** Writes `docs/reference/cli.md`: every command that the help shows, with its arguments and options. */
 export function cliPage(program: Command): string {
   const commands = below(program);
-  const links = commands.map(wordsOf).map((words) => `[${words.slice(1).join(" ")}](#${words.join("-")})`);
+  const links = commands.map(commandPath).map((path) => `[${path.slice(1).join(" ")}](#${path.join("-")})`);
   return `${generatedNote("src/cli")}
 
 # Command line
@@ -63,8 +63,8 @@ function below(parent: Command): readonly Command[] {
     );
 }
 
-function wordsOf(command: Command): readonly string[] {
-  return [...(command.parent === null ? [] : wordsOf(command.parent)), command.name()];
+function commandPath(command: Command): readonly string[] {
+  return [...(command.parent === null ? [] : commandPath(command.parent)), command.name()];
 }
 
 function section(command: Command): string {
@@ -76,7 +76,7 @@ function section(command: Command): string {
     ...options.filter(({ long = "" }) => !SHARED.has(long)).map((each) => [inCode([each.flags]), described(each)]),
   ];
   return [
-    `## ${wordsOf(command).join(" ")}`,
+    `## ${commandPath(command).join(" ")}`,
     ...(usage.length === 0 ? [] : [`Arguments: ${inCode(usage)}`]),
     sentence(command.description()) + (shared.length === 0 ? "" : ` Takes ${inCode(shared)}.`),
     ...(rows.length === 0 ? [] : [markdownTable(["argument or option", "what it is"], rows)]),

@@ -40,6 +40,6 @@ function wrapLine(line: string): readonly string[] {
   return lines;
 }
 
-export function inCode(words: readonly string[]): string {
-  return words.map((word) => `\`${word}\``).join(", ");
+export function inCode(items: readonly string[]): string {
+  return items.map((item) => `\`${item}\``).join(", ");
 }

@@ -222,12 +222,12 @@ function othersFact({ node, view, member }: RemovalFacts): Precondition {
 
 function unhealthyFact({ node, member }: RemovalFacts): Precondition {
   const healthy = member?.autopilotHealthy;
-  const words = {
+  const description = {
     true: `autopilot reports ${node} as healthy`,
     false: `autopilot reports ${node} as unhealthy`,
     undefined: `autopilot has not heard of ${node} since this leader took over`,
   };
-  return { name: "unhealthy", ok: healthy !== true, value: healthy ?? null, text: words[`${healthy}`] };
+  return { name: "unhealthy", ok: healthy !== true, value: healthy ?? null, text: description[`${healthy}`] };
 }
 
 function unheardFact({ node, member }: RemovalFacts): Precondition {
@@ -247,7 +247,7 @@ function silentFact({ node, state, refusing }: RemovalFacts): Precondition {
       text: `${node} is no configured node, so it was not asked whether it lives`,
     };
   if (refusing !== undefined) return { name: "silent", ok: false, value: "unknown", text: refusing };
-  const words: Record<NodeReading["state"], string> = {
+  const labels: Record<NodeReading["state"], string> = {
     unreachable: `${node} does not answer`,
     uninitialized: `${node} answers without data: it is empty`,
     removed: `${node} reports that it was removed`,
@@ -256,7 +256,7 @@ function silentFact({ node, state, refusing }: RemovalFacts): Precondition {
     unknown: `something answers for ${node}, but not with its health status: check it first`,
   };
   const gone = state === "unreachable" || state === "uninitialized" || state === "removed";
-  return { name: "silent", ok: gone, value: state, text: words[state] };
+  return { name: "silent", ok: gone, value: state, text: labels[state] };
 }
 
 function quorumFact({ node, view, member }: RemovalFacts): Precondition {

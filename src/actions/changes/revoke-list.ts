@@ -189,6 +189,6 @@ function named(items: readonly ListedToken[]): string {
   return shortList(names, SHOWN);
 }
 
-function count(number: number, word: string): string {
-  return `${number} ${word}${number === 1 ? "" : "s"}`;
+function count(number: number, noun: string): string {
+  return `${number} ${noun}${number === 1 ? "" : "s"}`;
 }

@@ -113,8 +113,8 @@ function nodesFact(readings: readonly NodeReading[]): Precondition {
   const others = readings
     .filter(({ state }) => state !== "unsealed")
     .map(({ node, state }) => `${node.name} is ${state}`);
-  const words = others.length === 0 ? "" : `; ${others.join(", ")}`;
-  return { name: "nodes", ok: open.length > 0, value, text: `unsealed now: ${open.join(", ") || "none"}${words}` };
+  const suffix = others.length === 0 ? "" : `; ${others.join(", ")}`;
+  return { name: "nodes", ok: open.length > 0, value, text: `unsealed now: ${open.join(", ") || "none"}${suffix}` };
 }
 
 /**

@@ -103,14 +103,14 @@ function leftFact({ topology }: RaftView, node: string): Precondition {
   const { voters, healthy } = topology;
   const { healthy: left, needed, tolerance } = whileAway(topology, node);
   const serves = tolerance >= 0;
-  const words = serves
+  const description = serves
     ? "the others keep serving every secret: sealing one node does not seal the cluster"
     : "THE CLUSTER STOPS SERVING, for everybody, until enough nodes are unsealed";
   return {
     name: "left",
     ok: true,
     value: { voters, healthy, healthy_after: left, needed, serves_after: serves },
-    text: `${describeVoters(topology)}; without ${node} ${left} healthy, ${needed} needed: ${words}`,
+    text: `${describeVoters(topology)}; without ${node} ${left} healthy, ${needed} needed: ${description}`,
     ...(!serves && { warning: true }),
   };
 }

@@ -141,12 +141,12 @@ function followersFact(followers: readonly Seat[]): Precondition {
 
 function toleranceFact(topology: Topology): Precondition {
   const { voters, healthy, needed, tolerance: spare } = topology;
-  const words = `failure tolerance ${Math.max(0, spare)}`;
+  const description = `failure tolerance ${Math.max(0, spare)}`;
   return {
     name: "tolerance",
     ok: spare > 0,
     value: { voters, healthy },
-    text: `${describeVoters(topology)}, ${needed} needed: ${words}`,
+    text: `${describeVoters(topology)}, ${needed} needed: ${description}`,
   };
 }
 

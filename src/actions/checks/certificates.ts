@@ -97,7 +97,7 @@ function toShown({ node, listener, health, state }: SeenNode, judging: Judging):
       chain_ends_first: certificate.chainNotAfter < certificate.notAfter,
       names: [...certificate.names],
       issuer: certificate.issuer,
-      words: `${node.name}${leads ? " (active)" : ""}: ${toWords(certificate, verdict, judging.now)}.`,
+      words: `${node.name}${leads ? " (active)" : ""}: ${describeCertificate(certificate, verdict, judging.now)}.`,
     },
   ];
 }
@@ -106,10 +106,10 @@ function verdictOf(certificate: ListenerCertificate, { now, days }: Judging): Sh
   return flawOf(certificate, now) ?? (certificate.chainNotAfter - now < days * DAY_MS ? "ends-soon" : "good");
 }
 
-function toWords(certificate: ListenerCertificate, verdict: Shown["verdict"], now: Timestamp): string {
+function describeCertificate(certificate: ListenerCertificate, verdict: Shown["verdict"], now: Timestamp): string {
   const end = `${endOf(certificate)} UTC`;
   const left = formatDuration(Math.abs(certificate.chainNotAfter - now));
-  const words: Record<Shown["verdict"], string> = {
+  const labels: Record<Shown["verdict"], string> = {
     good: `valid until ${end}`,
     "ends-soon": `expires in ${left}, on ${end}`,
     ended: `expired ${left} ago, on ${end}`,
@@ -117,7 +117,7 @@ function toWords(certificate: ListenerCertificate, verdict: Shown["verdict"], no
     "other-name": `not for the name by which sealwatch knows the node; expires on ${end}`,
     "unknown-authority": `from a CA that sealwatch does not trust, or without its chain; expires on ${end}`,
   };
-  return words[verdict];
+  return labels[verdict];
 }
 
 /** A mistake costs least on a standby, and nothing on a node that clients refuse already. */

@@ -6,7 +6,7 @@ import { objectionsTo } from "../../diagnosis/objections.ts";
 import { ON_PURPOSE, upgradeSentence } from "../../diagnosis/on-purpose.ts";
 import { REMEDIES } from "../../diagnosis/problem.ts";
 import { PROBLEMS } from "../../diagnosis/problems/index.ts";
-import { forbiddenWords, onThisStorage, problemSentence } from "../../diagnosis/status-view.ts";
+import { describeForbiddenRemedies, onThisStorage, problemSentence } from "../../diagnosis/status-view.ts";
 import { defineCheck } from "../action.ts";
 import { requiredService } from "../services.ts";
 import { inSentences } from "../shared/preconditions.ts";
@@ -131,7 +131,7 @@ function toOutput(judgement: Judgement, node: string | undefined) {
     worst_names: [...new Set((critical.length > 0 ? critical : found).map(({ name }) => name))],
     says: found.map(problemSentence).join("\n"),
     helps: [...new Set(found.map(({ helps }) => helps))].join("\n"),
-    forbidden: forbiddenWords(onThisStorage(judgement, every)),
+    forbidden: describeForbiddenRemedies(onThisStorage(judgement, every)),
     forbids: Object.fromEntries(
       REMEDIES.map((remedy) => [keyOf(remedy), inSentences(objectionsTo(judgement, remedy, node))]),
     ),

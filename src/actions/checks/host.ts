@@ -80,7 +80,7 @@ export const host = defineCheck({
       const load = first && info && hostBetween(first, info);
       return load === undefined ? [] : [{ ...load, name }];
     });
-    return { ...judge(loads.map(toNumbers), nodes), ...unknownOf(loads), words: loads.map(toWords) };
+    return { ...judge(loads.map(toNumbers), nodes), ...unknownOf(loads), words: loads.map(describeLoad) };
   },
 });
 
@@ -142,7 +142,13 @@ function worst(each: Numbers): number {
   );
 }
 
-function toWords({ name, busyPercent, ioWaitPercent, availableMemoryPercent: available, fullestDisk }: Load): string {
+function describeLoad({
+  name,
+  busyPercent,
+  ioWaitPercent,
+  availableMemoryPercent: available,
+  fullestDisk,
+}: Load): string {
   const disk = fullestDisk === undefined ? "unknown" : `${share(fullestDisk.usedPercent)} of ${fullestDisk.path}`;
   const memory = share(available === undefined ? undefined : 100 - available);
   return `${name}: disk ${disk}, memory ${memory}, CPU ${share(busyPercent)}, waiting for the disk ${share(ioWaitPercent)}`;

@@ -41,10 +41,15 @@ export const kubernetesVolumes = defineCheck({
     const [{ claimTemplates }, all] = await Promise.all([workload.statefulSet(context), workload.claims(context)]);
     const own = claimTemplates.flatMap((template) => all.filter(({ name }) => name === `${template}-${pod}`));
     const claims = await Promise.all(own.map(async (claim) => await withUse(context, claim)));
-    const words = claims.map(({ name, phase, capacity, use_known: isKnown, used_percent: used }) =>
+    const descriptions = claims.map(({ name, phase, capacity, use_known: isKnown, used_percent: used }) =>
       [`${name}: ${phase}`, capacity, isKnown ? `${used} % full` : "use unknown"].filter(Boolean).join(", "),
     );
-    return { claims, data_name: dataName, data_uid: own.find(({ name }) => name === dataName)?.uid ?? "", words };
+    return {
+      claims,
+      data_name: dataName,
+      data_uid: own.find(({ name }) => name === dataName)?.uid ?? "",
+      words: descriptions,
+    };
   },
 });
 

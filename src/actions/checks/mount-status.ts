@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { askMount } from "../../diagnosis/clients/ask-mount.ts";
-import { expiryWords } from "../../diagnosis/clients/expiry.ts";
+import { describeExpiry } from "../../diagnosis/clients/expiry.ts";
 import { readPkiMount } from "../../diagnosis/clients/pki.ts";
 import { formatMinute } from "../../lib/iso-time.ts";
 import { shortList } from "../../lib/short-list.ts";
@@ -95,7 +95,7 @@ async function pkiStatus({ context, active, mount: { path } }: Asking): Promise<
     watched.filter((each) => each.kind === kind && each.at <= now),
   );
   if (first === undefined) return { unchecked };
-  return { cause: first.kind === "crl" ? "crl" : "issuer", finding: `The ${expiryWords(first, now)}.`, unchecked };
+  return { cause: first.kind === "crl" ? "crl" : "issuer", finding: `The ${describeExpiry(first, now)}.`, unchecked };
 }
 
 async function databaseStatus({ context, active, mount: { path } }: Asking): Promise<Status> {

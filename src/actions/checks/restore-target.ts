@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { NodeState } from "../../diagnosis/node-state.ts";
-import { claimOf, type Word } from "../../diagnosis/picture.ts";
+import { claimOf, type NodeStatus } from "../../diagnosis/picture.ts";
 import { compareVersions, parseVersion } from "../../lib/version.ts";
 import { defineCheck } from "../action.ts";
 import { ended } from "../sentence.ts";
@@ -44,36 +44,36 @@ export const restoreTarget = defineCheck({
   read: async (context, wanted) => {
     const node = context.cluster.node(wanted.node);
     const seen = await lookAtNode(context, node, ["sys/health", "sys/seal-status", "sys/leader"]);
-    const { word } = seen.view;
+    const { status } = seen.view;
     const whole = { expected_nodes: context.cluster.expectedNodes };
-    if (word === undefined) return { ...whole, ...SILENT };
+    if (status === undefined) return { ...whole, ...SILENT };
     return {
       ...whole,
-      state: OUTPUT_STATES[word.state] ?? word.state,
+      state: OUTPUT_STATES[status.state] ?? status.state,
       cluster_id: claimOf(seen) ?? "",
-      index: word.leader?.raftAppliedIndex ?? 0,
-      threshold: word.seal?.threshold ?? 0,
-      progress: word.seal?.progress ?? 0,
-      unfit: otherProduct(word, wanted) ?? olderVersion(word, wanted) ?? otherSeal(word, wanted) ?? "",
+      index: status.leader?.raftAppliedIndex ?? 0,
+      threshold: status.seal?.threshold ?? 0,
+      progress: status.seal?.progress ?? 0,
+      unfit: otherProduct(status, wanted) ?? olderVersion(status, wanted) ?? otherSeal(status, wanted) ?? "",
     };
   },
 });
 
 type Wanted = z.infer<typeof Wanted>;
 
-function otherProduct({ health }: Word, { product }: Wanted): string | undefined {
+function otherProduct({ health }: NodeStatus, { product }: Wanted): string | undefined {
   if (health === undefined || (product !== "vault" && product !== "openbao")) return undefined;
   const own = health.hasVaultOnlyKeys ? "vault" : "openbao";
   return own === product ? undefined : `it runs ${own}, and the snapshot needs ${product}`;
 }
 
-function olderVersion({ version: own }: Word, { version = "" }: Wanted): string | undefined {
+function olderVersion({ version: own }: NodeStatus, { version = "" }: Wanted): string | undefined {
   const [running, needed] = [parseVersion(own), parseVersion(version)];
   if (running === undefined || needed === undefined || compareVersions(running, needed) >= 0) return undefined;
   return `it runs ${own}, and the snapshot needs ${version} or newer`;
 }
 
-function otherSeal({ seal: own }: Word, { seal = "" }: Wanted): string | undefined {
+function otherSeal({ seal: own }: NodeStatus, { seal = "" }: Wanted): string | undefined {
   if (own === undefined || seal === "") return undefined;
   // Older servers say `shamir` with every auto-unseal.
   const isUnnamed = own.recoverySeal && own.type === "shamir";

@@ -12,7 +12,7 @@ import { RAFT_VIEW_POLICY, readRaftView, type RaftView } from "../shared/raft.ts
 const STAGES = ["old", "waiting", "prepared", "new", "sealed-old", "sealed-new", "away"] as const;
 type Stage = (typeof STAGES)[number];
 
-const STAGE_WORDS: Readonly<Record<Stage, string>> = {
+const STAGE_LABELS: Readonly<Record<Stage, string>> = {
   old: "has the old seal",
   waiting: "waits for key shares with -migrate",
   prepared: "is prepared for the new seal",
@@ -91,7 +91,7 @@ export const sealMigration = defineCheck({
       migrated,
       ...describeStages(nodes, active?.name),
       ...describeSeals(seals),
-      ...describeCluster(raft, [...hindrances, ...unknown.map(({ name }) => `${name} ${STAGE_WORDS.away}`)]),
+      ...describeCluster(raft, [...hindrances, ...unknown.map(({ name }) => `${name} ${STAGE_LABELS.away}`)]),
       lost_names: reported.filter(({ name, isUnsealed }) => name !== node && !isUnsealed).map(({ name }) => name),
       failed_names: reported.filter(({ hasFailed }) => hasFailed).map(({ name }) => name),
       single: readings.length === 1,
@@ -141,7 +141,7 @@ function describeStages(nodes: readonly { readonly name: string; readonly stage:
   const leaderLast = nodes.toSorted((one, other) => Number(one.name === leader) - Number(other.name === leader));
   const at = (wanted: Stage): string[] => leaderLast.filter(({ stage }) => stage === wanted).map(({ name }) => name);
   return {
-    says: nodes.map(({ name, stage }) => `${name} ${STAGE_WORDS[stage]}`).join("; "),
+    says: nodes.map(({ name, stage }) => `${name} ${STAGE_LABELS[stage]}`).join("; "),
     old_names: at("old"),
     waiting_names: at("waiting"),
     prepared_names: at("prepared"),

@@ -13,7 +13,7 @@ import type { ActionContext } from "../action.ts";
 import { defineCheck } from "../action.ts";
 import { listed, naming } from "../sentence.ts";
 import { nodeRead } from "../shared/calls.ts";
-import { askWhoLeads, describeRefusing, inWords, readNodeStates, type NodeReading } from "../shared/nodes.ts";
+import { askWhoLeads, describeRefusing, joinWithAnd, readNodeStates, type NodeReading } from "../shared/nodes.ts";
 import { inSentences } from "../shared/preconditions.ts";
 import { MEMBERS_POLICY } from "../shared/raft.ts";
 import { readTopology } from "../shared/topology.ts";
@@ -133,9 +133,9 @@ async function describeLed(context: ActionContext, readings: readonly NodeReadin
   const hearing = readings.filter((_, index) => hears[index] === true).map(({ node }) => node.name);
   if (hearing.length === 0) return undefined;
   const silent = readings.filter(({ state }) => state === "unreachable").map(({ node }) => node.name);
-  const led = `${inWords(hearing)} ${hearing.length === 1 ? "hears" : "hear"} a running leader, so there is a quorum`;
+  const led = `${joinWithAnd(hearing)} ${hearing.length === 1 ? "hears" : "hear"} a running leader, so there is a quorum`;
   if (silent.length === 0) return `${led}; ask again`;
-  return `${led}; sealwatch alone cannot reach ${inWords(silent)}: look at the network and the addresses between them`;
+  return `${led}; sealwatch alone cannot reach ${joinWithAnd(silent)}: look at the network and the addresses between them`;
 }
 
 /**
@@ -145,7 +145,7 @@ async function describeLed(context: ActionContext, readings: readonly NodeReadin
 function describeNoAnswer(readings: readonly NodeReading[], nonMembers: readonly string[]): string | undefined {
   if (readings.some(({ state }) => state !== "unreachable")) return undefined;
   if (nonMembers.length > 0)
-    return `no raft member answers; start ${inWords(readings.map(({ node }) => node.name))}. Do not start or unseal ${inWords(nonMembers)} with old data`;
+    return `no raft member answers; start ${joinWithAnd(readings.map(({ node }) => node.name))}. Do not start or unseal ${joinWithAnd(nonMembers)} with old data`;
   return "no node answers, and that may be sealwatch's own network; look at the machines themselves, and start servers that are down with the data they have";
 }
 

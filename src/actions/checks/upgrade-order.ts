@@ -115,11 +115,11 @@ function waitsFor(view: UpgradeView): string {
   if (view.raft !== undefined && ha !== "raft" && voters === 1)
     return `no raft here: ${view.raft.active.name} ${ALONE}`;
   const unasked = (view.raft?.members ?? []).filter(({ state }) => entry !== undefined && state === undefined);
-  const words = [
+  const sentences = [
     ...view.nodes.map(ha === "raft" ? holdUp : holdUpWithoutRaft).filter((text) => text !== ""),
     ...unasked.map(({ name }) => `${name} cannot be asked`),
   ];
-  if (view.raft !== undefined) return words.join(", ");
+  if (view.raft !== undefined) return sentences.join(", ");
   const away = view.nodes.filter(({ reading }) => reading.state !== "unsealed");
   return ["there is no leader", ...away.map(({ name, reading }) => `${name} is ${reading.state}`)].join(", ");
 }

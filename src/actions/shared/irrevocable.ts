@@ -52,7 +52,7 @@ export async function listIrrevocable(
 const SHOWN_KINDS = 5;
 const SHOWN_CHARACTERS = 240;
 
-/** What Vault writes before the backend's own words. */
+/** The prefix that Vault adds to the backend's error message. */
 const PREAMBLE = /^(?:out of retries: )?(?:failed to revoke entry: )?(?:resp: \(\*logical\.Response\)\(nil\) err: )?/u;
 
 /** Errors that differ only in quoted names and in numbers are of one kind. Gives one example of each kind, as code. */

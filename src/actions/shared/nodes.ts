@@ -82,7 +82,7 @@ export async function completeView(context: ActionContext, { node, view, failure
 
 function readingOf({ node, health, view }: SeenNode): NodeReading {
   if (view.contact === "answers")
-    return { node, view, health, state: withoutRole(view.word.state), failure: undefined };
+    return { node, view, health, state: withoutRole(view.status.state), failure: undefined };
   const state = view.why.reason === "unreachable" || view.why.reason === "timeout" ? "unreachable" : "unknown";
   return { node, view, health, state, failure: new FailureError(view.why) };
 }
@@ -123,9 +123,9 @@ export async function readClockAhead(context: ActionContext, node: VaultNode): P
 }
 
 /** Why sealwatch cannot talk to live nodes, in singular and plural, and what to do about it. */
-type Words = { readonly one: string; readonly many: string; readonly todo: string };
+type ObstacleText = { readonly one: string; readonly many: string; readonly todo: string };
 
-const OBSTACLES: Record<Exclude<Obstacle, "own-side">, Words> = {
+const OBSTACLES: Record<Exclude<Obstacle, "own-side">, ObstacleText> = {
   "certificate-expired": {
     one: "its certificate has expired",
     many: "their certificates have expired",
@@ -163,7 +163,7 @@ const OBSTACLES: Record<Exclude<Obstacle, "own-side">, Words> = {
   },
 };
 
-const LIMITED: Words = {
+const LIMITED: ObstacleText = {
   one: "a rate limit quota refuses sealwatch",
   many: "a rate limit quota refuses sealwatch",
   todo: "raise the limit from another address",
@@ -176,24 +176,24 @@ const LIMITED: Words = {
 export function describeRefusing(readings: readonly NodeReading[]): string | undefined {
   const refusing = readings.flatMap(({ node, state, failure }) =>
     failure !== undefined && (state === "unknown" || failure.obstacle !== undefined)
-      ? [{ name: node.name, words: wordsOf(failure) }]
+      ? [{ name: node.name, words: obstacleTextOf(failure) }]
       : [],
   );
-  const kinds = [...new Set(refusing.map(({ words }) => words))];
-  const sentences = kinds.map((words) => {
-    const names = refusing.filter((node) => node.words === words).map(({ name }) => name);
-    if (typeof words === "string") return `nothing says that ${inWords(names)} is lost: ${words}`;
-    return `${inWords(names)} ${names.length === 1 ? `is there: ${words.one}` : `are there: ${words.many}`}; ${words.todo}`;
+  const kinds = [...new Set(refusing.map(({ words: text }) => text))];
+  const sentences = kinds.map((text) => {
+    const names = refusing.filter((node) => node.words === text).map(({ name }) => name);
+    if (typeof text === "string") return `nothing says that ${joinWithAnd(names)} is lost: ${text}`;
+    return `${joinWithAnd(names)} ${names.length === 1 ? `is there: ${text.one}` : `are there: ${text.many}`}; ${text.todo}`;
   });
   return sentences.length === 0 ? undefined : sentences.join(". ");
 }
 
-function wordsOf({ obstacle, reason, message }: FailureError): Words | string {
+function obstacleTextOf({ obstacle, reason, message }: FailureError): ObstacleText | string {
   if (obstacle !== undefined && obstacle !== "own-side") return OBSTACLES[obstacle];
   return reason === "rate-limited" ? LIMITED : message;
 }
 
 /** Joins names as "a", "a and b", or "a, b and c". */
-export function inWords(names: readonly string[]): string {
+export function joinWithAnd(names: readonly string[]): string {
   return names.length < 2 ? names.join("") : `${names.slice(0, -1).join(", ")} and ${names.at(-1)}`;
 }

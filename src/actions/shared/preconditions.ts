@@ -199,9 +199,9 @@ export async function readCeremonyPrecondition(context: ActionContext, active: V
     recoverySeal ? readIfVisible(context, active, { name: "recovery-rekey", server }) : undefined,
   ]);
   const kinds = [
-    { key: "root_token", made: "a root token", word: wordOf(root) },
-    { key: "key_shares", made: "key shares", word: wordOf(shares) },
-    ...(recoverySeal ? [{ key: "recovery_keys", made: "recovery keys", word: wordOf(recovery) }] : []),
+    { key: "root_token", made: "a root token", word: ceremonyStateOf(root) },
+    { key: "key_shares", made: "key shares", word: ceremonyStateOf(shares) },
+    ...(recoverySeal ? [{ key: "recovery_keys", made: "recovery keys", word: ceremonyStateOf(recovery) }] : []),
   ];
   const fact = { name: "ceremony", value: Object.fromEntries(kinds.map(({ key, word }) => [key, word])) };
   const open = kinds.filter(({ word }) => word === "started").map(({ made }) => made);
@@ -229,7 +229,7 @@ async function readIfVisible(
   return await unlessFailed(context, read, ["not-found", "refused", "denied"]);
 }
 
-function wordOf(status: CeremonyStatus | undefined): string {
+function ceremonyStateOf(status: CeremonyStatus | undefined): string {
   if (status === undefined) return "unseen";
   return status.started ? "started" : "none";
 }

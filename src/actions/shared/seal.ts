@@ -127,7 +127,7 @@ async function waitForLeader(context: ActionContext, withinMs: number): Promise<
   return undefined;
 }
 
-type Seen = { readonly name: string; readonly word: Extract<NodeState, "sealed" | "unsealed" | "unreachable"> };
+type Seen = { readonly name: string; readonly state: Extract<NodeState, "sealed" | "unsealed" | "unreachable"> };
 
 /**
  * The cluster counts as sealed only if EVERY node says that it is sealed (no token needed). A node that does not answer
@@ -141,12 +141,12 @@ export async function lookAtEverySeal(context: ActionContext): Promise<Probe> {
   const { cluster } = context;
   await cluster.identity(nodeRead(context));
   const seen = await Promise.all(cluster.nodes.map(async (node) => await look(context, node)));
-  const said = seen.map(({ name, word }) => `${name} ${WORDS[word]}`).join(", ");
-  const open = seen.filter(({ word }) => word === "unsealed");
+  const said = seen.map(({ name, state }) => `${name} ${SEAL_STATE_LABELS[state]}`).join(", ");
+  const open = seen.filter(({ state }) => state === "unsealed");
   if (describeHiddenNodes(cluster) !== "")
     return { verdict: "unknown", evidence: `${said}; the other nodes cannot be asked: check each on its machine` };
   if (open.length === 0) {
-    const all = seen.length > 0 && seen.every(({ word }) => word === "sealed");
+    const all = seen.length > 0 && seen.every(({ state }) => state === "sealed");
     if (all) return { verdict: "done", evidence: said };
     return { verdict: "unknown", evidence: `${said}; check the machine of each node that does not answer` };
   }
@@ -164,12 +164,12 @@ export async function lookAtEverySeal(context: ActionContext): Promise<Probe> {
   return { verdict: "not-done", evidence };
 }
 
-const WORDS = { sealed: "is sealed", unsealed: "is unsealed", unreachable: "does not answer" } as const;
+const SEAL_STATE_LABELS = { sealed: "is sealed", unsealed: "is unsealed", unreachable: "does not answer" } as const;
 
 async function look(context: ActionContext, node: VaultNode): Promise<Seen> {
   const said = await unlessFailed(context, async () => await node.sealStatus(nodeRead(context)));
-  if (said === undefined) return { name: node.name, word: "unreachable" };
-  return { name: node.name, word: said.sealed ? "sealed" : "unsealed" };
+  if (said === undefined) return { name: node.name, state: "unreachable" };
+  return { name: node.name, state: said.sealed ? "sealed" : "unsealed" };
 }
 
 /**
@@ -182,18 +182,18 @@ async function hasStopped(context: ActionContext, seen: readonly Seen[], topolog
   const reports = await askWhoLeads(context);
   return reports
     .filter(({ node }) => open.includes(node.name))
-    .every((word) => {
-      if (word.leader === undefined || word.leader.isSelf) return false;
+    .every((report) => {
+      if (report.leader === undefined || report.leader.isSelf) return false;
       // A standby keeps naming the last leader, possibly by an address that is not configured here.
-      const named = namedBy(word, reports);
+      const named = namedBy(report, reports);
       return (
-        named === "" || sealed.includes(named) || (silent.length === 0 && word.health?.haConnectionHealthy === false)
+        named === "" || sealed.includes(named) || (silent.length === 0 && report.health?.haConnectionHealthy === false)
       );
     });
 }
 
-function namesOf(seen: readonly Seen[], wanted: Seen["word"]): readonly string[] {
-  return seen.filter(({ word }) => word === wanted).map(({ name }) => name);
+function namesOf(seen: readonly Seen[], wanted: Seen["state"]): readonly string[] {
+  return seen.filter(({ state }) => state === wanted).map(({ name }) => name);
 }
 
 /** Defined if sealing has gone as far as it can on Vault: no leader, and too few unsealed nodes to elect one. */

@@ -35,7 +35,7 @@ export function parseSealFile(text: string, origin: string): SealFile {
   const parts = topLevelParts(tokens);
   const foreign = parts.find(({ name }) => !PARTS.has(name));
   const types = parts.flatMap(({ name, label }) => (name === "seal" ? [label] : []));
-  // Only a known word is repeated: the file may be a token's, named by mistake.
+  // Only a known keyword is quoted: the file may be a token's, named by mistake.
   if (foreign !== undefined || types.length === 0) {
     const found = types.length === 0 ? "no seal stanza" : "more than the seal stanza";
     throw refusal(`${origin} has ${found}; copy only the cluster's \`seal "TYPE" { … }\` into it, as HCL`);

@@ -168,7 +168,7 @@ async function compare({ source, server, readCopy, signal }: Drill, findings: Fi
   if (differs !== "") findings.caveats.push(`${differs} differ from the source as it is now`);
   if (unknown !== "") findings.caveats.push(`${unknown} could not be compared`);
   const parts = Object.entries({ Same: same, Different: differs, Unknown: unknown }).filter(([, list]) => list !== "");
-  return { text: parts.map(([word, list]) => `${word}: ${list}.`).join(" ") };
+  return { text: parts.map(([label, list]) => `${label}: ${list}.`).join(" ") };
 }
 
 function nothingReadable(server: ScratchServer, { reason, message }: Failure): Error {

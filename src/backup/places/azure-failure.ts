@@ -24,7 +24,7 @@ const ARCHIVED: Verdict = [
 const HELD: Verdict = ["refused", "an immutability policy or a legal hold protects the blob", "wait until that ends"];
 const KEY_ADVICE = "check azure.encryptionScope, and that its key in Key Vault is enabled and open to the account";
 
-const BY_WORD: Readonly<Record<string, Verdict>> = {
+const BY_ERROR_CODE: Readonly<Record<string, Verdict>> = {
   ContainerNotFound: ["not-found", "there is no such container", "correct azure.container or azure.endpoint"],
   BlobNotFound: NO_SUCH_OBJECT,
   BlobAlreadyExists: NAME_TAKEN,
@@ -55,10 +55,11 @@ const BY_WORD: Readonly<Record<string, Verdict>> = {
 };
 
 /** What Blob Storage means by a refusal. */
-export function explainAzure({ status, word }: Refusal, task: AzureTask): Verdict | undefined {
-  const known = Object.hasOwn(BY_WORD, word) ? BY_WORD[word] : undefined;
+export function explainAzure({ status, serviceCode }: Refusal, task: AzureTask): Verdict | undefined {
+  const known = Object.hasOwn(BY_ERROR_CODE, serviceCode) ? BY_ERROR_CODE[serviceCode] : undefined;
   if (known !== undefined) return known;
-  if (/Encryption|^KeyVault/u.test(word)) return ["denied", `the encryption key cannot be used (${word})`, KEY_ADVICE];
+  if (/Encryption|^KeyVault/u.test(serviceCode))
+    return ["denied", `the encryption key cannot be used (${serviceCode})`, KEY_ADVICE];
   if (status === 401) return BAD_CREDENTIALS;
   if (status === 403) return ["denied", "these credentials may not do that", `give them ${RIGHTS[task]}`];
   return status === 404 ? ["not-found", "the server knows no such account or container", WRONG_SERVER] : undefined;

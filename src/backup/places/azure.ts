@@ -37,7 +37,7 @@ export function createAzureStorage(options: AzureOptions): BackupStorage {
   const where = `azure://${account}/${container}/${prefix}`;
   const place = endpoint === undefined ? where : `${where} at ${new URL(endpoint).host}`;
   const url = `${endpoint?.replace(/\/+$/u, "") ?? `https://${account}.blob.core.windows.net`}/${container}`;
-  const send = createTransport({ limits, proxies, wordOf: ({ headers }) => headers["x-ms-error-code"] });
+  const send = createTransport({ limits, proxies, errorCodeOf: ({ headers }) => headers["x-ms-error-code"] });
   const logIn = createAzureLogin(options, limits);
   const begin = (task: AzureTask, what: string, signal: AbortSignal): Call => ({
     options,
@@ -255,6 +255,6 @@ async function remove(call: Call, key: string): Promise<void> {
     const { container } = await call.open();
     await container.getBlobClient(key).delete({ deleteSnapshots: "include" });
   } catch (error) {
-    if (findCause(error, Refusal)?.word !== "BlobNotFound") throw call.failure(error);
+    if (findCause(error, Refusal)?.serviceCode !== "BlobNotFound") throw call.failure(error);
   }
 }

@@ -15,7 +15,7 @@ export const NO_SUCH_BUCKET: Verdict = ["not-found", "there is no such bucket", 
 const KEY_ADVICE = "check that the key is enabled, and that the project's Cloud Storage service agent may use it";
 const HELD: Verdict = ["refused", "a retention policy or a hold protects the object", "wait until that ends"];
 
-const BY_WORD: Readonly<Record<string, Verdict>> = {
+const BY_ERROR_CODE: Readonly<Record<string, Verdict>> = {
   retentionPolicyNotMet: HELD,
   objectUnderActiveHold: HELD,
   insufficientPermissions: ["denied", "the token lacks the scope", "give the machine the scope devstorage.read_write"],
@@ -25,10 +25,11 @@ const BY_WORD: Readonly<Record<string, Verdict>> = {
 };
 
 /** What Cloud Storage means by a refusal. The errors of a download are plain text, and have only a status. */
-export function explainGcs({ status, word }: Refusal, task: GcsTask, hasKey: boolean): Verdict | undefined {
-  const known = Object.hasOwn(BY_WORD, word) ? BY_WORD[word] : undefined;
+export function explainGcs({ status, serviceCode }: Refusal, task: GcsTask, hasKey: boolean): Verdict | undefined {
+  const known = Object.hasOwn(BY_ERROR_CODE, serviceCode) ? BY_ERROR_CODE[serviceCode] : undefined;
   if (known !== undefined) return known;
-  if (word.startsWith("cloudKms")) return ["denied", `the Cloud KMS key cannot be used (${word})`, KEY_ADVICE];
+  if (serviceCode.startsWith("cloudKms"))
+    return ["denied", `the Cloud KMS key cannot be used (${serviceCode})`, KEY_ADVICE];
   if (status === 412) return NAME_TAKEN;
   if (status === 401) return ["denied", "the server does not accept the token", "configure valid credentials"];
   if (status === 403) {
@@ -39,7 +40,7 @@ export function explainGcs({ status, word }: Refusal, task: GcsTask, hasKey: boo
   return task === "list" || task === "write" ? NO_SUCH_BUCKET : NO_SUCH_OBJECT;
 }
 
-export function gcsWordOf({ text }: CloudAnswer): unknown {
+export function gcsErrorCodeOf({ text }: CloudAnswer): unknown {
   try {
     return (JSON.parse(text) as { error: { errors: { reason?: unknown }[] } }).error.errors[0]?.reason;
   } catch {

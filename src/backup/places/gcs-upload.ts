@@ -39,9 +39,9 @@ function keptBytes({ headers }: CloudAnswer): number {
 }
 
 function explainLost(error: unknown): never {
-  const { status, word } = findCause(error, Refusal) ?? {};
+  const { status, serviceCode } = findCause(error, Refusal) ?? {};
   if (status === 404 || status === 410) throw new Judged("server-error", "the server has lost the upload", "try again");
-  if (status === 400 && word === "invalid")
+  if (status === 400 && serviceCode === "invalid")
     throw new Judged(
       "server-error",
       "the server refuses what arrived, as it does when the checksum differs",

@@ -12,7 +12,7 @@ import type { FailureError } from "../../lib/failure.ts";
 import { parseUntrusted } from "../../lib/parse-untrusted.ts";
 import type { BackupStorage } from "../place.ts";
 import { followPages, partsOf, type Page, type Part } from "./cloud-pieces.ts";
-import { explainGcs, gcsWordOf, NO_SUCH_BUCKET, type GcsTask } from "./gcs-failure.ts";
+import { explainGcs, gcsErrorCodeOf, NO_SUCH_BUCKET, type GcsTask } from "./gcs-failure.ts";
 import { cancelUpload, sendPart, type Upload } from "./gcs-upload.ts";
 
 export type GcsOptions = GcsLoginOptions & {
@@ -38,7 +38,7 @@ export function createGcsStorage(options: GcsOptions): BackupStorage {
   const { bucket, prefix, endpoint, proxies, limits = CLOUD_LIMITS } = options;
   const where = `gs://${bucket}/${prefix}`;
   const place = endpoint === undefined ? where : `${where} at ${new URL(endpoint).host}`;
-  const transport = createTransport({ limits, proxies, wordOf: gcsWordOf });
+  const transport = createTransport({ limits, proxies, errorCodeOf: gcsErrorCodeOf });
   const login = createGcsLogin(options, limits);
   const send: Send = async (request) =>
     await transport({ ...request, headers: { ...request.headers, ...(await login(request.signal)) } });

@@ -64,7 +64,7 @@ type Bucket = {
   readonly proxies?: ProxyVariables | undefined;
 };
 
-/** The operation in words, and the permissions that it needs. */
+/** A description of the operation, and the permissions that it needs. */
 export type S3Task = { readonly task: string; readonly does: string; readonly needs: string };
 
 const LISTING: S3Task = { task: "list backups", does: "list it", needs: "s3:ListBucket" };
@@ -77,9 +77,9 @@ export function s3Failure(error: unknown, signal: AbortSignal, bucket: Bucket, t
   if (error instanceof FailureError) return error;
   // An abort in the middle of an answer looks like a broken connection.
   const [reason, why, advice, mark] = signal.aborted ? STOPPED : verdictOn(error);
-  const words = { ...(task === LISTING ? OF_LISTING : OF_OBJECTS), do: task.does, rights: task.needs };
-  const said = Object.entries(words).reduce(
-    (text, [word, value]) => text.replace(`{${word}}`, value),
+  const substitutions = { ...(task === LISTING ? OF_LISTING : OF_OBJECTS), do: task.does, rights: task.needs };
+  const said = Object.entries(substitutions).reduce(
+    (text, [placeholder, value]) => text.replace(`{${placeholder}}`, value),
     `${why}; ${advice}`,
   );
   const hint = reason === "unreachable" || reason === "timeout" ? proxyHint(bucket) : "";

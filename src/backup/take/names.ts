@@ -5,8 +5,8 @@ import { formatIsoTime, parseIsoTime } from "../../lib/iso-time.ts";
 export type Series = { readonly cluster: string; readonly clusterId: string | undefined; readonly suffix: string };
 
 /**
- * `prod-20260301T060000Z-1f0c9a7e.snap`. The last word is the beginning of the cluster's id, so that a listing alone
- * tells the snapshots of a rebuilt cluster from those of the lost one.
+ * `prod-20260301T060000Z-1f0c9a7e.snap`. The last segment is the beginning of the cluster's id, so that a listing alone
+ * distinguishes the snapshots of a rebuilt cluster from those of the lost one.
  */
 export function scheduledName({ cluster, clusterId, suffix }: Series, at: Timestamp): string {
   return `${cluster}-${stampOf(at)}-${/^[0-9a-f]{8}/u.exec(clusterId ?? "")?.[0] ?? "unknown"}${suffix}`;

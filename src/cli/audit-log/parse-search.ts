@@ -37,7 +37,7 @@ const OPERATIONS = [
 ].flat();
 
 /** HTTP methods and CLI verbs as operations. The server decides whether a write is a create or an update. */
-const OPERATION_WORDS = new Map([
+const OPERATION_ALIASES = new Map([
   ["get", ["read"]],
   ["head", ["header"]],
   ["put", ["create", "update"]],
@@ -65,7 +65,7 @@ function trimmed(values: readonly string[] | undefined): readonly string[] | und
 
 function operationsOf(typed: string): readonly string[] {
   const words = typed.split(",").map((word) => word.trim().toLowerCase());
-  return words.flatMap((word) => OPERATION_WORDS.get(word) ?? [word]);
+  return words.flatMap((word) => OPERATION_ALIASES.get(word) ?? [word]);
 }
 
 type Parts = {

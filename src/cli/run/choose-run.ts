@@ -2,7 +2,7 @@ import { findSecret } from "../../lib/secret.ts";
 import { shellWord } from "../../lib/shell-word.ts";
 import { readInputText } from "../../runbook/input-value.ts";
 import { missingInputs, withDefaults } from "../../runbook/request/defaults.ts";
-import { mistakeWords } from "../../runbook/request/mistake-words.ts";
+import { describeMistake } from "../../runbook/request/describe-mistake.ts";
 import { readRequest, type Candidate, type Offer } from "../../runbook/request/read-request.ts";
 import type { Input } from "../../runbook/schema.ts";
 import { table, type Io } from "../io.ts";
@@ -35,7 +35,7 @@ export async function chooseRun(
   }
   const [mistake] = request.mistakes;
   if (request.isById && mistake !== undefined) {
-    const why = mistakeWords(mistake, { quote: (name) => `"${name}"`, escape: (text) => text });
+    const why = describeMistake(mistake, { quote: (name) => `"${name}"`, escape: (text) => text });
     if ("why" in literal) return { why, code: "inputs" };
     // The run service names the mistake, which a missing cluster would hide.
     return {

@@ -11,15 +11,15 @@ const DONE: ReadonlySet<string> = new Set(["y", "yes", "done", "confirm"]);
 
 export function promptFor(run: OpenRun, choices: readonly RunChoice[]): string {
   const options = answerOptions(run).map(({ value }) => value);
-  const words = choices.flatMap((choice) => {
+  const labels = choices.flatMap((choice) => {
     if (choice === "answer" && requiredPhrase(run) !== undefined) return "the cluster's name";
     if (choice === "answer" && options.length > 0) return options;
     return choice === "confirm-manual" ? "done" : choice;
   });
-  return `  ${[...words, ...(changeableAnswer(run) === undefined ? [] : ["back"]), "abort"].join(" / ")} ? `;
+  return `  ${[...labels, ...(changeableAnswer(run) === undefined ? [] : ["back"]), "abort"].join(" / ")} ? `;
 }
 
-/** What a typed line means. A word of the prompt wins over an answer that is spelt alike; `answer skip` gives that. */
+/** Parses a typed line. A keyword of the prompt wins over an answer that is spelt alike; `answer skip` gives that answer. */
 export function readReply(typed: string, run: OpenRun, choices: readonly RunChoice[]): Reply | undefined {
   const word = typed.toLowerCase();
   const choice = [...choices, "abort" as const].find((each) => each === word && each !== "answer");

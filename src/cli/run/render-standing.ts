@@ -74,7 +74,7 @@ function workLines(run: OpenRun, phase: Parameters<typeof progressLines>[0], dra
 }
 
 function endLine(run: FinishedRun, draw: Draw): RunLine {
-  const { word, text } = outcomeOf(run);
+  const { heading: word, text } = outcomeOf(run);
   const heading = shownState(run) === "sealed" ? word : word.toUpperCase();
   return { key: "finished", lines: [draw(`${heading}: ${text}`, undefined).join("\n"), ...offerLines(run)] };
 }

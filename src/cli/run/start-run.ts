@@ -62,9 +62,9 @@ function progressIo(io: Io, json: boolean): Io {
   return json ? { ...io, out: io.err } : io;
 }
 
-/** Checking every runbook takes seconds, so it is left to commands whose words may mean another one than the first. */
+/** Checking every runbook takes seconds, so it is left to commands whose arguments may mean another one than the first. */
 async function loadFor(settings: ConfigSettings, first: string, rest: readonly string[]): Promise<LoadedCatalog> {
-  const isInput = (word: string): boolean => /[=\d]/u.test(word) || allClusterNames(settings).includes(word);
+  const isInput = (arg: string): boolean => /[=\d]/u.test(arg) || allClusterNames(settings).includes(arg);
   return rest.every(isInput) ? await loadRunbook(settings, first) : await loadRunbooks(settings);
 }
 

@@ -22,7 +22,7 @@ export function drawFlow(runbook: Runbook, flow: Flow, look: Look): readonly str
     ...prose(flow.summary.join(" "), "", look),
     ...header("What it means", runbook.meaning),
     ...header("Impact", runbook.impact),
-    ...section("Inputs", sentences(Object.entries(inputs).map(([name, input]) => inputWords(name, input)))),
+    ...section("Inputs", sentences(Object.entries(inputs).map(([name, input]) => describeInput(name, input)))),
     ...section("Steps", drawSteps(flow.steps, "  ", look)),
     ...section("Names in the conditions", sentences(flow.names.map(({ name, means }) => `- \`${name}\`: ${means}`))),
     ...section("How it ends", sentences(flow.ends)),
@@ -34,7 +34,7 @@ export function drawFlow(runbook: Runbook, flow: Flow, look: Look): readonly str
   ];
 }
 
-function inputWords(name: string, input: Input): string {
+function describeInput(name: string, input: Input): string {
   const fallback = defaultText(input);
   const type = input.type === "enum" ? `one of ${input.options.join(", ")}` : input.type;
   const about = [...(type === name ? [] : [type]), ...(fallback === undefined ? [] : [`default: ${fallback || '""'}`])];
@@ -49,7 +49,7 @@ function drawSteps(steps: readonly FlowStep[], indent: string, look: Look): read
     const folded = !look.full && isFolded(step);
     // A gate is never folded away.
     const inner = folded ? flatten(step.steps).filter(({ gate }) => gate !== undefined) : step.steps;
-    const sentences = [...sentencesAbout(step, look), ...(folded ? [foldedWords(step, inner)] : [])];
+    const sentences = [...sentencesAbout(step, look), ...(folded ? [describeFolded(step, inner)] : [])];
     return [
       ...(index > 0 && look.full ? [""] : []),
       `${indent}${number.padEnd(width)}${bold(title, look)}${look.full ? ` (${path})` : ""}`,
@@ -71,7 +71,7 @@ function sentencesAbout({ kind, onlyIf, does, call, gate, end }: FlowStep, { ful
   ];
 }
 
-function foldedWords({ steps }: FlowStep, shown: readonly FlowStep[]): string {
+function describeFolded({ steps }: FlowStep, shown: readonly FlowStep[]): string {
   const others = shown.length === 0 ? "None has a gate." : "These have a gate:";
   return `Its steps are ${steps[0]?.number} to ${steps.at(-1)?.number}; --full shows them. ${others}`;
 }

@@ -14,14 +14,14 @@ type ListOptions = { readonly config?: string; readonly json: boolean };
 export async function runbookList(
   io: Io,
   env: Env,
-  words: readonly string[],
+  searchTerms: readonly string[],
   { config, json }: ListOptions,
 ): Promise<number> {
   const list = async (source: CatalogSource): Promise<number> => {
     const { runbooks, findings } = await loadCatalog(source);
     reportFindings(io, findings, false);
     const all = [...runbooks.values()].map(({ runbook }) => runbook);
-    const found = words.length === 0 ? usualFirst(all) : searchRunbooks(all, words.join(" ")).hits;
+    const found = searchTerms.length === 0 ? usualFirst(all) : searchRunbooks(all, searchTerms.join(" ")).hits;
     const rows = found.map(({ id, title, aliases = [], alerts }) => ({ id, title, aliases, alerts }));
     if (json) io.out(JSON.stringify(rows, undefined, 2));
     else if (rows.length === 0) io.err("sealwatch runbook list: no runbook was found");

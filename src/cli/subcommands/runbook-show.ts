@@ -6,7 +6,7 @@ import { suggestion } from "../../lib/nearest.ts";
 import { builtinRunbooks } from "../../lib/package/files.ts";
 import { loadCatalog, type CatalogEntry, type CatalogSource } from "../../runbook/catalog/load.ts";
 import type { Declarations } from "../../runbook/scope.ts";
-import type { Summaries } from "../../runs/engine/flow-words.ts";
+import type { Summaries } from "../../runs/engine/flow-text.ts";
 import { flowOf } from "../../runs/engine/flow.ts";
 import { EXIT, reportFindings, type Io } from "../io.ts";
 import { defaultConfigFile } from "../options.ts";

@@ -25,7 +25,7 @@ export async function listSilences(terminal: RunTerminal, json: boolean): Promis
   return await withAlertmanager(terminal, { verb: "see silences", role: "viewer", json }, async (alertmanager) => {
     const silences = await readOurs(terminal, alertmanager);
     const rows = silences.map(({ id, endsAt, createdBy, comment, matchers }) =>
-      [id, matcherWords(matchers), new Date(endsAt).toISOString(), createdBy, comment].map((cell) =>
+      [id, formatMatchers(matchers), new Date(endsAt).toISOString(), createdBy, comment].map((cell) =>
         plain(cell).replaceAll(/\s+/gu, " "),
       ),
     );
@@ -73,7 +73,7 @@ export async function addSilence(terminal: RunTerminal, cluster: string, flags: 
         io,
         json,
         { id: created.id, matchers, endsAt },
-        `${created.id}: silenced ${matcherWords(matchers)} until ${new Date(endsAt).toISOString()}`,
+        `${created.id}: silenced ${formatMatchers(matchers)} until ${new Date(endsAt).toISOString()}`,
       );
     },
   );
@@ -103,7 +103,7 @@ export async function removeSilence(terminal: RunTerminal, id: string, json: boo
       const why = "no silence of our clusters has this id; `sealwatch silence list` shows them";
       if (silence === undefined) return refused(terminal.io, { why, code: "inputs" }, json);
       await alertmanager.expire(id);
-      return printResult(terminal.io, json, { id }, `removed the silence of ${matcherWords(silence.matchers)}`);
+      return printResult(terminal.io, json, { id }, `removed the silence of ${formatMatchers(silence.matchers)}`);
     },
   );
 }
@@ -139,7 +139,7 @@ async function readOurs({ settings }: RunTerminal, alertmanager: AlertmanagerCli
   return (await alertmanager.list()).filter(({ state, matchers }) => state !== "expired" && matchers.some(namesOurs));
 }
 
-function matcherWords(matchers: readonly Matcher[]): string {
+function formatMatchers(matchers: readonly Matcher[]): string {
   return matchers.map(({ name, operator, value }) => `${name}${operator}${JSON.stringify(value)}`).join(" ");
 }
 

@@ -192,8 +192,8 @@ function judgeScope({ scope, why, without, spare }: ScopeNeed, scopes: readonly 
 }
 
 /** Removes backticks, which a terminal does not render. */
-function plain(words: string): string {
-  return words.replaceAll("`", "");
+function plain(text: string): string {
+  return text.replaceAll("`", "");
 }
 
 export function judgeConnection({ slack, externalUrl }: Configured, { connection }: SlackExam): readonly CheckRow[] {
@@ -275,13 +275,13 @@ function judgePerson(id: string, answer: DirectoryResult<SlackAccount> | undefin
   if ("failure" in answer) return unread(id, answer.failure, lacksScope);
   const { kind, name } = answer.value;
   if (kind === "member") return ok(`${id}: ${name}`);
-  const words = {
+  const text = {
     guest: "a guest, who gets no role from user groups",
     deactivated: "deactivated",
     bot: "a bot's",
     stranger: "of another company",
   };
-  return warning(`${id}: the account is ${words[kind]} (${name})`, "remove the entry, or correct the member id");
+  return warning(`${id}: the account is ${text[kind]} (${name})`, "remove the entry, or correct the member id");
 }
 
 function unread(id: string, { reason, message }: Failure, lacksScope: boolean): Verdict {

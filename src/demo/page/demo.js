@@ -77,12 +77,12 @@ function drawCluster(cluster, state, next) {
   );
   const nodes = state.nodes
     .filter((node) => node.cluster === cluster)
-    .map(({ name, state: word }) =>
+    .map(({ name, state: status }) =>
       element(
         buttons.has(name) ? "div" : "span",
         { className: buttons.has(name) ? "node" : "" },
         element("b", {}, name),
-        element("span", { className: `chip ${word}` }, word),
+        element("span", { className: `chip ${status}` }, status),
         element(buttons.has(name) ? "div" : "span", {}, ...drawButtons(buttons.get(name) ?? [], next)),
       ),
     );

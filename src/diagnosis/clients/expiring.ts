@@ -1,7 +1,7 @@
 import type { CanaryResult } from "../facts/canaries.ts";
 import type { Dependency } from "../facts/dependencies.ts";
 import { thresholdsOf, type Finding, type Seen } from "../problem.ts";
-import { expiryHelp, expiryWords, stageOf, type Expiry, type Stage } from "./expiry.ts";
+import { expiryHelp, describeExpiry, stageOf, type Expiry, type Stage } from "./expiry.ts";
 
 /** Limits the alerts of one problem. The list has the others. */
 const MOST_FINDINGS = 20;
@@ -28,7 +28,7 @@ export function findExpiring(seen: Seen, kinds: readonly Expiry["kind"][], stage
     .slice(0, MOST_FINDINGS)
     .map((each) => ({
       [each.kind === "token" ? "node" : "mount"]: each.subject,
-      detail: expiryWords(each, seen.at),
+      detail: describeExpiry(each, seen.at),
       helps: expiryHelp(each),
     }));
 }

@@ -29,7 +29,7 @@ export function stageOf({ at, noticeMs }: Expiry, now: Timestamp, warningDays: n
   return now >= at - Math.min(warningDays * DAY_MS, noticeMs) ? "soon" : "far";
 }
 
-const WORDS: Readonly<Record<Expiry["kind"], (expiry: Expiry) => string>> = {
+const EXPIRY_LABELS: Readonly<Record<Expiry["kind"], (expiry: Expiry) => string>> = {
   issuer: ({ subject, name }) => `issuer ${name} of ${subject}`,
   role: ({ subject, name }) => `role ${name} of ${subject}`,
   crl: ({ subject, name }) => `CRL of issuer ${name} of ${subject}`,
@@ -40,11 +40,11 @@ const WORDS: Readonly<Record<Expiry["kind"], (expiry: Expiry) => string>> = {
 };
 
 export function expiryTitle(expiry: Expiry): string {
-  return WORDS[expiry.kind](expiry);
+  return EXPIRY_LABELS[expiry.kind](expiry);
 }
 
 /** Such as "issuer root of pki/ expires on 2027-01-31 12:00 UTC, in 3d". */
-export function expiryWords(expiry: Expiry, now: Timestamp): string {
+export function describeExpiry(expiry: Expiry, now: Timestamp): string {
   const { kind, at, note, isGone } = expiry;
   if (isGone === true) return `${expiryTitle(expiry)} has expired or was revoked`;
   const [future, past] = kind === "role" ? ["stops issuing on", "cannot issue since"] : ["expires on", "expired on"];

@@ -42,7 +42,7 @@ export const ceremonies = defineFact<readonly OpenCeremony[]>({
   read: async (reads) => {
     const active = await reads.active();
     const budget = callBudget(reads, SHARE);
-    const { version = "" } = viewOf(reads.look.nodes, active.name)?.word ?? {};
+    const { version = "" } = viewOf(reads.look.nodes, active.name)?.status ?? {};
     const product = await reads.cluster.product(budget);
     const server = { product, version, hasRecoveryKeys: hasRecoveryKeys(reads.look, active.name) };
     const all = await Promise.all(

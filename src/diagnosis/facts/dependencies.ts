@@ -71,7 +71,7 @@ async function signalOf({ native, look }: FactReads, leader: string, before = ""
     (samples) => samples.filter(({ name }) => name === MOUNT_COUNT).reduce((sum, { value }) => sum + value, 0),
     () => before.split(" ")[0],
   );
-  return `${counts} ${viewOf(look.nodes, leader)?.word?.leader?.activeTime ?? leader}`;
+  return `${counts} ${viewOf(look.nodes, leader)?.status?.leader?.activeTime ?? leader}`;
 }
 
 async function listFirst(reads: FactReads, node: Reader, call: CallOptions, signalling: Promise<string>) {

@@ -11,7 +11,7 @@ const SHARE = 0.4;
 
 /** What only Vault Enterprise has does not apply then. False if no node answers. */
 function isOtherEdition({ look: { nodes } }: FactReads): boolean {
-  const answers = nodes.flatMap(({ kin, word }) => (kin === "stranger" ? [] : (word?.health ?? [])));
+  const answers = nodes.flatMap(({ kin, status }) => (kin === "stranger" ? [] : (status?.health ?? [])));
   return answers.length > 0 && answers.every(({ enterprise }) => !enterprise);
 }
 

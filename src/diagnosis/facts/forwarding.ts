@@ -20,18 +20,18 @@ export const notForwarding = defineFact<readonly string[]>({
     const { lead, nodes, entry } = reads.look;
     if (lead.by !== "itself" || entry?.hidesNodes === true) return [];
     const standbys = nodes.filter(isOurStandby);
-    const allReportConnection = standbys.every(({ word }) => word?.health?.haConnectionHealthy !== undefined);
+    const allReportConnection = standbys.every(({ status }) => status?.health?.haConnectionHealthy !== undefined);
     const unheard = allReportConnection ? [] : await findUnheard(reads);
     const suspects = standbys.filter(
-      ({ name, word }) => word?.health?.haConnectionHealthy === false || unheard.includes(name),
+      ({ name, status }) => status?.health?.haConnectionHealthy === false || unheard.includes(name),
     );
     const tried = suspects.map(async ({ name }) => ((await forwards(reads, name)) ? [] : [name]));
     return (await Promise.all(tried)).flat();
   },
 });
 
-export function isOurStandby({ kin, word }: NodeView): boolean {
-  return kin === "ours" && word?.state === "standby";
+export function isOurStandby({ kin, status }: NodeView): boolean {
+  return kin === "ours" && status?.state === "standby";
 }
 
 async function findUnheard(reads: FactReads): Promise<readonly (string | undefined)[]> {

@@ -11,7 +11,7 @@ import type { Member } from "./members.ts";
 /** What the topology needs when no leader can be asked. */
 type Layout = {
   readonly storage: string | undefined;
-  /** Raft's members by the word of a standby; only while there is no leader. */
+  /** Raft's members according to a standby; only while there is no leader. */
   readonly members?: readonly Member[] | undefined;
   readonly survey?: Survey | undefined;
 };
@@ -25,7 +25,7 @@ export const layout = defineFact<Layout>({
     const storage = storageOf(nodes) ?? before?.value.storage;
     const known = { storage, survey: reads.cluster.oneAddress?.survey() };
     if (lead.by === "itself" || storage !== "raft") return known;
-    const standbys = nodes.filter(({ word }) => word?.health?.hasVaultOnlyKeys === false);
+    const standbys = nodes.filter(({ status }) => status?.health?.hasVaultOnlyKeys === false);
     const members = await readMembersOfStandbys(reads, standbys, callBudget(reads, SHARE));
     return { ...known, members: members ?? before?.value.members };
   },
@@ -40,7 +40,7 @@ export async function readMembersOfStandbys(
   nodes: readonly NodeView[],
   call: CallOptions,
 ): Promise<readonly Member[] | undefined> {
-  const standbys = nodes.filter(({ kin, word }) => kin === "ours" && word !== undefined);
+  const standbys = nodes.filter(({ kin, status }) => kin === "ours" && status !== undefined);
   const answers = await Promise.allSettled(
     standbys.map(async ({ name }) => await cluster.node(name).raftConfiguration(call)),
   );

@@ -36,7 +36,7 @@ export const members = defineFact<readonly Member[]>({
     try {
       return await readMembers(active, reads);
     } catch (error) {
-      const storage = viewOf(reads.look.nodes, active.name)?.word?.seal?.storageType ?? "raft";
+      const storage = viewOf(reads.look.nodes, active.name)?.status?.seal?.storageType ?? "raft";
       if (toFailure(error).reason === "not-found" && storage !== "raft" && storage !== "") return [];
       throw error;
     }
@@ -88,7 +88,7 @@ export type AutopilotReport = {
 };
 
 /** What the node reports itself. Both are undefined for a member that is not a configured node. */
-type OwnWord = { readonly isUnsealed?: boolean | undefined; readonly progress: NodeProgress | undefined };
+type NodeSelfReport = { readonly isUnsealed?: boolean | undefined; readonly progress: NodeProgress | undefined };
 
 /** Autopilot's default for `last_contact_threshold`. */
 export const LAST_CONTACT_MS = 10_000;
@@ -111,7 +111,11 @@ export function autopilotReport({ servers, leader: leaderId }: AutopilotState, i
 }
 
 /** Combines autopilot's report with the node's own status, which is newer. */
-export function judgeMember(report: AutopilotReport, { isUnsealed, progress }: OwnWord, at: Timestamp): MemberHealth {
+export function judgeMember(
+  report: AutopilotReport,
+  { isUnsealed, progress }: NodeSelfReport,
+  at: Timestamp,
+): MemberHealth {
   // Under many writes every standby seems to lag, and one that is not configured cannot show otherwise.
   if (isUnsealed === undefined && progress === undefined && seemsToLag(report)) return "doubtful";
   if (isLost(report, progress, at)) return "lost";

@@ -71,7 +71,7 @@ export const missingMetrics = defineFact<MissingMetrics>({
   read: async ({ active, native, look }, before) => {
     const [{ name }, samples] = await Promise.all([active(), native()]);
     const startedAt = samples.find((sample) => sample.name === "start_time_seconds")?.value;
-    const tenure = `${name} ${startedAt ?? viewOf(look.nodes, name)?.word?.leader?.activeTime ?? ""}`;
+    const tenure = `${name} ${startedAt ?? viewOf(look.nodes, name)?.status?.leader?.activeTime ?? ""}`;
     const last = before?.value.tenure === tenure ? before.value : undefined;
     // Each mount adds several samples, which few patterns need.
     const others = samples.filter((sample) => !sample.name.startsWith("route_"));

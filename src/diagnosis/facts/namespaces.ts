@@ -43,7 +43,7 @@ export const namespaces = defineFact<Namespaces>({
     if ((await product.read(reads, undefined)) === "vault") return { tenure: "", all: [] };
     if (before !== undefined && isStillWithout(before.value, reads)) return before.value;
     const { name } = await reads.active();
-    const tenure = `${name} ${viewOf(reads.look.nodes, name)?.word?.leader?.activeTime ?? ""}`;
+    const tenure = `${name} ${viewOf(reads.look.nodes, name)?.status?.leader?.activeTime ?? ""}`;
     const last = before?.value;
     const seals = (await countSeals(reads)) ?? last?.seals;
     const known = recall(last, { tenure, seals }, namespacePath(reads.cluster.namespace));

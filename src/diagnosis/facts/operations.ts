@@ -118,12 +118,12 @@ function isUnsealedAgain({ node, until }: Seal, look: Look, isRunOpen: boolean):
   if (at < until) return false;
   if (node !== undefined) return isAllOpen(look) || nodes.some((view) => view.name === node && isOpen(view));
   if (lead.by !== "itself") return false;
-  const electedAt = leadsSince({ leader: viewOf(nodes, lead.node)?.word?.leader }) ?? 0;
+  const electedAt = leadsSince({ leader: viewOf(nodes, lead.node)?.status?.leader }) ?? 0;
   return !isRunOpen || electedAt > until || isAllOpen(look);
 }
 
-export function isOpen({ word }: NodeView): boolean {
-  return word?.state === "active" || word?.state === "standby" || word?.state === "unsealed";
+export function isOpen({ status }: NodeView): boolean {
+  return status?.state === "active" || status?.state === "standby" || status?.state === "unsealed";
 }
 
 export function isAllOpen({ nodes, lead, expectedNodes }: Look): boolean {

@@ -76,7 +76,7 @@ export const outcomes = defineFact<Outcomes>({
       reads.native(),
       reads.nativeReusedFrom(),
     ]);
-    const tenure = `${name} ${viewOf(reads.look.nodes, name)?.word?.leader?.activeTime ?? ""}`;
+    const tenure = `${name} ${viewOf(reads.look.nodes, name)?.status?.leader?.activeTime ?? ""}`;
     const readAt = reusedFrom ?? reads.look.at;
     if (last?.tenure === tenure && isTooSoon(last, readAt)) return last;
     const now = await followOutcomes(reads, last, { tenure, samples, readAt });
@@ -114,7 +114,9 @@ function ifRecent(last: Outcomes | undefined, at: Timestamp): Outcomes | undefin
 }
 
 function countRefusingNodes({ look: { nodes } }: FactReads): number {
-  return 1 + nodes.filter(({ word }) => word?.state === "standby" && word.health?.hasVaultOnlyKeys === false).length;
+  return (
+    1 + nodes.filter(({ status }) => status?.state === "standby" && status.health?.hasVaultOnlyKeys === false).length
+  );
 }
 
 /** The page may also be older than the last one, because looks share it. A terminal's second look is not too soon. */

@@ -42,8 +42,8 @@ export const processes = defineFact<Processes>({
   comparesCounters: true,
   read: async ({ active, native, look }, before) => {
     const [{ name: leader }, samples] = await Promise.all([active(), native()]);
-    const { word, clockSkewSeconds = 0 } = viewOf(look.nodes, leader) ?? {};
-    const seen = { leader, samples, version: word?.version ?? "", at: look.at, skewMs: clockSkewSeconds * 1000 };
+    const { status, clockSkewSeconds = 0 } = viewOf(look.nodes, leader) ?? {};
+    const seen = { leader, samples, version: status?.version ?? "", at: look.at, skewMs: clockSkewSeconds * 1000 };
     return followProcesses(seen, before?.value);
   },
   whyNever: ({ leader, byNode }) => (Object.hasOwn(byNode, leader) ? undefined : "the metrics have no process_*"),

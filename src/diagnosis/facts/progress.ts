@@ -29,8 +29,8 @@ export function followProgress(
   before: Dated<Progress> | undefined,
 ): Progress {
   const leaderIndex = committedIndexOf({ nodes, lead });
-  const entries = nodes.flatMap(({ name, kin, word }) => {
-    const index = word?.leader?.raftAppliedIndex;
+  const entries = nodes.flatMap(({ name, kin, status }) => {
+    const index = status?.leader?.raftAppliedIndex;
     if (kin === "stranger" || index === undefined) return [];
     const last = before?.value.nodes[name];
     const stands = last?.index === index && isBehind(index, leaderIndex) && isBehind(index, before?.value.leaderIndex);
@@ -42,7 +42,7 @@ export function followProgress(
 
 /** Undefined unless the leader itself reports it. */
 export function committedIndexOf({ nodes, lead }: Pick<Look, "nodes"> & { readonly lead: Lead }): number | undefined {
-  return lead.by === "itself" ? viewOf(nodes, lead.node)?.word?.leader?.raftCommittedIndex : undefined;
+  return lead.by === "itself" ? viewOf(nodes, lead.node)?.status?.leader?.raftCommittedIndex : undefined;
 }
 
 /** Updates a node's progress between two looks, from the index that it reports now. */
@@ -148,6 +148,6 @@ function isReplaced(last: Leaderless | undefined, lead: Lead): boolean {
 function highestIndex(nodes: Look["nodes"]): number {
   return Math.max(
     0,
-    ...nodes.flatMap(({ kin, word }) => (kin === "stranger" ? [] : (word?.leader?.raftCommittedIndex ?? []))),
+    ...nodes.flatMap(({ kin, status }) => (kin === "stranger" ? [] : (status?.leader?.raftCommittedIndex ?? []))),
   );
 }

@@ -6,7 +6,7 @@ import type { VaultNode } from "../../vault/node.ts";
 import { callBudget } from "../call-budget.ts";
 import { defineFact, type Dated, type FactReads } from "../fact.ts";
 import { viewOf } from "../lead.ts";
-import type { Look, NodeView, Word } from "../picture.ts";
+import type { Look, NodeView, NodeStatus } from "../picture.ts";
 import type { NativeSample } from "../reads.ts";
 
 type Shares = Readonly<
@@ -42,12 +42,12 @@ export function followShares({ nodes, at }: Look, before: Dated<Shares> | undefi
 
 type Count = Shares[string];
 
-function countOf({ contact, word }: NodeView, last: Count | undefined, at: Timestamp): Count | undefined {
+function countOf({ contact, status }: NodeView, last: Count | undefined, at: Timestamp): Count | undefined {
   // A running node that misses one look still has its shares.
   if (contact === "silent") return last;
-  if (word?.state !== "sealed") return undefined;
-  if (word.seal === undefined) return last;
-  const { type, progress: given, threshold: needed } = word.seal;
+  if (status?.state !== "sealed") return undefined;
+  if (status.seal === undefined) return last;
+  const { type, progress: given, threshold: needed } = status.seal;
   const fellBack = last !== undefined && given === 0 && last.given > 0 && last.given === last.needed - 1;
   return type === "shamir" ? { given, needed, fellBackAt: fellBack ? at : last?.fellBackAt } : undefined;
 }
@@ -80,7 +80,7 @@ export const keyService = defineFact<KeyService>({
 
 /** Whether a key service unseals the node. Throws if the node did not report its seal type. */
 export function hasRecoveryKeys({ nodes }: Look, node: string): boolean {
-  const seal = viewOf(nodes, node)?.word?.seal;
+  const seal = viewOf(nodes, node)?.status?.seal;
   if (seal !== undefined) return seal.recoverySeal;
   throw new FailureError({
     reason: "not-found",
@@ -106,7 +106,7 @@ async function readStatus(reads: FactReads, active: VaultNode): Promise<Usabilit
 }
 
 async function readGauge({ native, look }: FactReads, leader: string): Promise<Usability> {
-  const milliseconds = unreachableMs(await native(), viewOf(look.nodes, leader)?.word);
+  const milliseconds = unreachableMs(await native(), viewOf(look.nodes, leader)?.status);
   if (milliseconds === undefined)
     throw new FailureError({
       reason: "not-found",
@@ -131,7 +131,7 @@ const READ_APART_MS = 5000;
  */
 export function unreachableMs(
   samples: readonly NativeSample[],
-  { health, leader }: Partial<Pick<Word, "health" | "leader">> = {},
+  { health, leader }: Partial<Pick<NodeStatus, "health" | "leader">> = {},
 ): number | undefined {
   const outageMs = samples.find(({ name, labels }) => name === UNREACHABLE && !("seal_wrapper_name" in labels))?.value;
   const since = leadsSince({ leader });

@@ -5,7 +5,8 @@ import { defineFact } from "../fact.ts";
 export const product = defineFact<Product>({
   policy: [],
   read: async ({ look }, before) => {
-    const health = look.nodes.find(({ kin, word }) => kin !== "stranger" && word?.health !== undefined)?.word?.health;
+    const health = look.nodes.find(({ kin, status }) => kin !== "stranger" && status?.health !== undefined)?.status
+      ?.health;
     if (health === undefined) return before?.value ?? "unknown";
     return health.hasVaultOnlyKeys ? "vault" : "openbao";
   },

@@ -50,7 +50,7 @@ export const writes = defineFact<Writes | null>({
     if ((storageOf(reads.look.nodes) ?? "raft") !== "raft") return null;
     const before = last?.value == null ? undefined : { ...last, value: last.value };
     const { name: leader } = await reads.active();
-    const applied = viewOf(reads.look.nodes, leader)?.word?.leader?.raftAppliedIndex;
+    const applied = viewOf(reads.look.nodes, leader)?.status?.leader?.raftAppliedIndex;
     try {
       return { ...(await countWrites(leader, reads, before)), applied };
     } catch (error) {
@@ -80,7 +80,7 @@ async function countWrites(
     const message = `cannot see the writes of ${leader}: its metrics have no vault_${BEGUN}; see that no telemetry prefix_filter hides it`;
     throw new FailureError({ reason: "not-found", retryable: false, message });
   }
-  const ledSince = viewOf(look.nodes, leader)?.word?.leader?.activeTime;
+  const ledSince = viewOf(look.nodes, leader)?.status?.leader?.activeTime;
   const updated = followWrites({ leader, begun, ended, underWay, ledSince }, before, clock.now());
   const isFirst = !isCountedOn(updated, before?.value) && endedJustNow === undefined && underWay !== 0;
   return isFirst ? { ...updated, isFirst } : updated;

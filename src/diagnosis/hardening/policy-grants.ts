@@ -29,7 +29,7 @@ export function grantsOf(source: string): readonly Grant[] | undefined {
 }
 
 function capabilitiesIn([key, value]: Entry): readonly string[] {
-  if (key === "policy") return textsOf(value).flatMap((word) => OLD_STYLE.get(word) ?? []);
+  if (key === "policy") return textsOf(value).flatMap((level) => OLD_STYLE.get(level) ?? []);
   return key === "capabilities" ? textsOf(value) : [];
 }
 

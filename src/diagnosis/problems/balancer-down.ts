@@ -14,9 +14,11 @@ export const balancerDown = defineProblem({
     (isLed(lead) ? (last.balancers?.value ?? []) : []).flatMap((view) => {
       if (view.contact !== "answers")
         return view.why.reason === "rate-limited" ? [] : [{ node: view.name, detail: view.why.message }];
-      const { state } = view.word;
-      const ours = nodes.flatMap(({ kin, word }) => (kin === "ours" && word !== undefined ? [claimOf(word)] : []));
-      if (ours.length > 0 && ![undefined, ...ours].includes(claimOf(view.word)))
+      const { state } = view.status;
+      const ours = nodes.flatMap(({ kin, status }) =>
+        kin === "ours" && status !== undefined ? [claimOf(status)] : [],
+      );
+      if (ours.length > 0 && ![undefined, ...ours].includes(claimOf(view.status)))
         return [{ node: view.name, detail: "the node behind it belongs to another cluster" }];
       return ["sealed", "uninitialized", "removed"].includes(state)
         ? [{ node: view.name, detail: `the node behind it is ${state}` }]

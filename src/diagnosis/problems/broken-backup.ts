@@ -1,6 +1,6 @@
 import { mayBeUnfinished } from "../../lib/backups.ts";
 import { formatMinute } from "../../lib/iso-time.ts";
-import { describeFlaw } from "../backup-words.ts";
+import { describeFlaw } from "../describe-backup.ts";
 import type { BackupPlace } from "../facts/backups.ts";
 import { defineProblem } from "../problem.ts";
 

@@ -18,7 +18,7 @@ export const changedCluster = defineProblem({
   settlesMs: 60_000,
   find: ({ formerId, nodes }) => {
     if (formerId === undefined) return [];
-    const [id] = nodes.flatMap(({ kin, word }) => (kin === "ours" && word !== undefined ? [claimOf(word)] : []));
+    const [id] = nodes.flatMap(({ kin, status }) => (kin === "ours" && status !== undefined ? [claimOf(status)] : []));
     return [{ detail: `its id was ${formerId} and is ${id}` }];
   },
 });

@@ -3,7 +3,7 @@ import { REQUEST_METRICS } from "../facts/missing-metrics.ts";
 import { pathOf, type Outcomes } from "../facts/outcomes.ts";
 import { confirmed, perSecond } from "../outcomes/baseline.ts";
 import { confirmedLoss } from "../outcomes/flow.ts";
-import { rateWords, shares, tooEarly } from "../outcomes/words.ts";
+import { formatRate, shares, tooEarly } from "../outcomes/describe.ts";
 import { defineProblem } from "../problem.ts";
 
 /** Such as a deleted secret, a KV store that was upgraded under its clients, or a transit key whose version was retired. */
@@ -30,7 +30,7 @@ export const clientErrors = defineProblem({
     }
     if (loss === undefined) return [];
     const rate = perSecond(loss.failed, loss.seconds);
-    return [{ since: loss.since, detail: `${rateWords(rate)} that used to succeed${suspects(outcomes, rate)}` }];
+    return [{ since: loss.since, detail: `${formatRate(rate)} that used to succeed${suspects(outcomes, rate)}` }];
   },
 });
 

@@ -3,7 +3,7 @@ import { REQUEST_METRICS } from "../facts/missing-metrics.ts";
 import { pathOf, type Outcomes } from "../facts/outcomes.ts";
 import { confirmed } from "../outcomes/baseline.ts";
 import { confirmedLoss, rateDuring } from "../outcomes/flow.ts";
-import { rateWords, shares, tooEarly } from "../outcomes/words.ts";
+import { formatRate, shares, tooEarly } from "../outcomes/describe.ts";
 import { defineProblem, type Seen } from "../problem.ts";
 
 const BY_QUOTA = {
@@ -40,8 +40,8 @@ export const clientsRefused = defineProblem({
       ...(losses.length < 2 ? [] : [`also at ${shortList(losses.slice(1).map(({ mount }) => mount))}`]),
     ];
     const mount = first && losses.length === 1 && { mount: first.mount };
-    const words = quotas.length > 0 && BY_QUOTA;
-    return [{ since: streak?.since ?? first?.since, detail: details.join("; "), ...mount, ...words }];
+    const quotaTexts = quotas.length > 0 && BY_QUOTA;
+    return [{ since: streak?.since ?? first?.since, detail: details.join("; "), ...mount, ...quotaTexts }];
   },
 });
 
@@ -57,7 +57,7 @@ function lossesOf(outcomes: Outcomes): readonly { mount: string; since: number; 
       const loss = confirmedLoss(flow);
       const own = Object.hasOwn(outcomes.mounts, key) ? outcomes.mounts[key] : undefined;
       if (loss === undefined || key === "sys" || (own && (confirmed(own.outage) ?? confirmed(own.errors)))) return [];
-      const fall = `from ${rateWords(flow.rate)} to ${rateWords(rateDuring(flow, loss))}`;
+      const fall = `from ${formatRate(flow.rate)} to ${formatRate(rateDuring(flow, loss))}`;
       return [{ mount: pathOf(outcomes, key), since: loss.since, missing: loss.missing, fall }];
     })
     .toSorted((left, right) => right.missing - left.missing);

@@ -23,9 +23,9 @@ export const cutOffStandby = defineProblem({
   find: (seen) => {
     const { nodes, lead } = seen;
     if (!isLed(lead)) return [];
-    return nodes.flatMap(({ name, kin, word }) => {
-      const isCutOff = word?.health?.haConnectionHealthy === false || isCutOneWay(seen, name);
-      return kin !== "stranger" && word?.state === "standby" && isCutOff
+    return nodes.flatMap(({ name, kin, status }) => {
+      const isCutOff = status?.health?.haConnectionHealthy === false || isCutOneWay(seen, name);
+      return kin !== "stranger" && status?.state === "standby" && isCutOff
         ? [{ node: name, detail: `${lead.node} leads` }]
         : [];
     });

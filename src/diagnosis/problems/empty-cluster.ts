@@ -13,7 +13,7 @@ export const emptyCluster = defineProblem({
   settlesMs: 60_000,
   find: ({ nodes }) => {
     const answering = nodes.filter(({ contact }) => contact === "answers");
-    const isEmpty = answering.length > 0 && answering.every(({ word }) => word?.state === "uninitialized");
+    const isEmpty = answering.length > 0 && answering.every(({ status }) => status?.state === "uninitialized");
     return isEmpty && answering.length === nodes.length ? [{}] : [];
   },
 });

@@ -14,7 +14,7 @@ export const emptyNode = defineProblem({
   alert: "VaultNodeEmpty",
   settlesMs: 120_000,
   find: ({ nodes }) =>
-    nodes.some(({ contact, word }) => contact !== "answers" || word.state !== "uninitialized")
-      ? nodes.flatMap(({ name, word }) => (word?.state === "uninitialized" ? [{ node: name }] : []))
+    nodes.some(({ contact, status }) => contact !== "answers" || status.state !== "uninitialized")
+      ? nodes.flatMap(({ name, status }) => (status?.state === "uninitialized" ? [{ node: name }] : []))
       : [],
 });

@@ -19,7 +19,9 @@ export const foreignNode = defineProblem({
   alert: "VaultForeignNode",
   settlesMs: 60_000,
   find: ({ nodes }) =>
-    nodes.flatMap(({ name, kin, word }) =>
-      kin === "stranger" && word !== undefined ? [{ node: name, detail: `it names cluster id ${claimOf(word)}` }] : [],
+    nodes.flatMap(({ name, kin, status }) =>
+      kin === "stranger" && status !== undefined
+        ? [{ node: name, detail: `it names cluster id ${claimOf(status)}` }]
+        : [],
     ),
 });

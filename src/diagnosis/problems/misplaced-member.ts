@@ -40,7 +40,7 @@ export const misplacedMember = defineProblem({
  */
 function ownAddresses({ nodes, lead, last }: Seen): Readonly<Record<string, string>> {
   const leader = lead.by === "itself" ? viewOf(nodes, lead.node) : undefined;
-  const address = leader?.word?.leader?.leaderClusterAddress ?? "";
+  const address = leader?.status?.leader?.leaderClusterAddress ?? "";
   const reported = {
     ...last.addresses?.value.own,
     ...(leader === undefined || address === "" ? {} : { [leader.name]: hostAndPort(address) }),
@@ -49,7 +49,7 @@ function ownAddresses({ nodes, lead, last }: Seen): Readonly<Record<string, stri
 }
 
 function isUnsealed(node: NodeView | undefined): boolean {
-  return node?.word?.state === "active" || node?.word?.state === "standby";
+  return node?.status?.state === "active" || node?.status?.state === "standby";
 }
 
 /** A host name and an IP address may be the same machine, so they never count as different. */

@@ -1,7 +1,7 @@
 import { REQUEST_METRICS } from "../facts/missing-metrics.ts";
 import { pathOf } from "../facts/outcomes.ts";
 import { confirmed } from "../outcomes/baseline.ts";
-import { fewest, shares } from "../outcomes/words.ts";
+import { fewest, shares } from "../outcomes/describe.ts";
 import { defineProblem } from "../problem.ts";
 
 /** One role of several fails, or clients that rarely ask keep retrying. */

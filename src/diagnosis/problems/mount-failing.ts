@@ -3,7 +3,7 @@ import { REQUEST_METRICS } from "../facts/missing-metrics.ts";
 import { pathOf } from "../facts/outcomes.ts";
 import { confirmed } from "../outcomes/baseline.ts";
 import type { Product } from "../outcomes/counters.ts";
-import { fewest, tooEarly, usualRate } from "../outcomes/words.ts";
+import { fewest, tooEarly, usualRate } from "../outcomes/describe.ts";
 import { defineProblem } from "../problem.ts";
 
 const ATTEMPTS: Readonly<Record<Product, string>> = {

@@ -3,7 +3,7 @@ import { shortList } from "../../lib/short-list.ts";
 import { pathOf, type Outcomes } from "../facts/outcomes.ts";
 import { keyOf } from "../outcomes/counters.ts";
 import { FEWEST_WAITING, HANGS_MS, meanMs } from "../outcomes/waits.ts";
-import { fewest } from "../outcomes/words.ts";
+import { fewest } from "../outcomes/describe.ts";
 import { defineProblem, type Finding, type Seen } from "../problem.ts";
 
 const SHORTEST_MS = 40_000;
@@ -38,7 +38,7 @@ function hanging(outcomes: Outcomes, { last, nodes }: Seen): readonly Finding[] 
   const namespaces = (last.namespaces?.value.all ?? []).map(({ path }) => path).filter((path) => path !== "");
   // Vault Enterprise's are never listed, and OpenBao's only with the permission.
   const mayHaveUnlisted =
-    last.namespaces === undefined || nodes.some(({ word }) => word?.version.includes("+ent") === true);
+    last.namespaces === undefined || nodes.some(({ status }) => status?.version.includes("+ent") === true);
   const used = Object.keys(outcomes.times);
   const hangs = Object.entries(outcomes.waits.hanging).map(([key, { requests, oldestMs }]) => {
     const path = pathOf(outcomes, key);

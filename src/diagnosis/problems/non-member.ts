@@ -36,8 +36,8 @@ export const nonMember = defineProblem({
 });
 
 /** `foreign-node`, `empty-node`, `removed-node` and `stale-node` say more. */
-function hasOwnProblem({ kin, word }: NodeView): boolean {
+function hasOwnProblem({ kin, status }: NodeView): boolean {
   if (kin === "stranger" || kin === "disputed") return true;
-  if (word?.state === "standby") return word.health?.hasVaultOnlyKeys === false;
-  return word?.state === "uninitialized" || word?.state === "removed";
+  if (status?.state === "standby") return status.health?.hasVaultOnlyKeys === false;
+  return status?.state === "uninitialized" || status?.state === "removed";
 }

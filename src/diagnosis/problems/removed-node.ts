@@ -19,8 +19,8 @@ export const removedNode = defineProblem({
   alert: "VaultNodeRemoved",
   settlesMs: 60_000,
   find: (seen) =>
-    seen.nodes.flatMap(({ name, word }) => {
-      if (word?.state !== "removed") return [];
+    seen.nodes.flatMap(({ name, status }) => {
+      if (status?.state !== "removed") return [];
       // While catching up, the node saw an old log entry in which it is not a member.
       const isListed = memberOf(seen, name) !== undefined;
       return [

@@ -1,5 +1,5 @@
 import { isUnlisted } from "../membership.ts";
-import type { Word } from "../picture.ts";
+import type { NodeStatus } from "../picture.ts";
 import { defineProblem } from "../problem.ts";
 
 /** The node has its data, but needs key shares or its key service to use it. */
@@ -20,16 +20,16 @@ export const sealedNode = defineProblem({
   alert: "VaultNodeSealed",
   settlesMs: 60_000,
   find: (seen) =>
-    seen.nodes.flatMap(({ name, word }) => {
-      if (word?.state !== "sealed") return [];
+    seen.nodes.flatMap(({ name, status }) => {
+      if (status?.state !== "sealed") return [];
       // A joining node is only listed once it is unsealed. A node that was removed while it was down is not listed
       // either, and does not know that it was removed.
       const joins = isUnlisted(seen, name) ? "; the leader does not list it, so it is joining or was removed" : "";
-      return [{ node: name, detail: `${describeSeal(word)}${joins}` }];
+      return [{ node: name, detail: `${describeSeal(status)}${joins}` }];
     }),
 });
 
-function describeSeal({ seal }: Word): string {
+function describeSeal({ seal }: NodeStatus): string {
   if (seal === undefined) return "it does not report its seal";
   // The node reports the seal that it migrates to, and that seal does not open it yet.
   if (seal.migration)

@@ -21,8 +21,8 @@ export const staleNode = defineProblem({
   // The node itself does not know, so without the leader's list it cannot be distinguished from a standby.
   needs: ["members"],
   find: (seen) =>
-    seen.nodes.flatMap(({ name, word }) =>
-      word?.state === "standby" && word.health?.hasVaultOnlyKeys === false && isUnlisted(seen, name)
+    seen.nodes.flatMap(({ name, status }) =>
+      status?.state === "standby" && status.health?.hasVaultOnlyKeys === false && isUnlisted(seen, name)
         ? [{ node: name }]
         : [],
     ),

@@ -1,5 +1,5 @@
 import { parseVersion } from "../../lib/version.ts";
-import type { Word } from "../picture.ts";
+import type { NodeStatus } from "../picture.ts";
 import { defineProblem } from "../problem.ts";
 
 /** When this table was last checked. More release lines may have ended since, and newer ones are missing. */
@@ -21,14 +21,14 @@ export const unfixedVersion = defineProblem({
   runbook: "upgrade",
   settlesMs: 0,
   find: ({ nodes, at }) => {
-    const versions = nodes.flatMap(({ kin, word }) =>
-      kin !== "stranger" && word !== undefined && isUnfixed(word, at) ? [word.version] : [],
+    const versions = nodes.flatMap(({ kin, status }) =>
+      kin !== "stranger" && status !== undefined && isUnfixed(status, at) ? [status.version] : [],
     );
     return versions.length === 0 ? [] : [{ detail: `${[...new Set(versions)].join(", ")}, as of ${AS_OF}` }];
   },
 });
 
-function isUnfixed({ version: text, health }: Word, at: number): boolean {
+function isUnfixed({ version: text, health }: NodeStatus, at: number): boolean {
   const version = parseVersion(text);
   if (version === undefined || health === undefined) return false;
   const { from, enterprise } = health.hasVaultOnlyKeys ? FIXES.vault : FIXES.openbao;

@@ -16,8 +16,8 @@ export const unlikeShares = defineProblem({
   alert: "VaultKeySharesDiffer",
   settlesMs: 60_000,
   find: ({ nodes }) => {
-    const reported = nodes.flatMap(({ name, kin, word }) => {
-      const { seal } = word ?? {};
+    const reported = nodes.flatMap(({ name, kin, status }) => {
+      const { seal } = status ?? {};
       if (kin === "stranger" || seal?.type !== "shamir" || seal.threshold === 0) return [];
       return [{ name, sealed: seal.sealed, rule: `${seal.threshold} of ${seal.shares}` }];
     });

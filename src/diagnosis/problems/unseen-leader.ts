@@ -37,7 +37,7 @@ export const unseenLeader = defineProblem({
     const contact = viewOf(nodes, lead.node)?.contact;
     if (contact === "silent") return [];
     const naming = lead.naming.join(", ");
-    if (lead.naming.every((name) => viewOf(nodes, name)?.word?.health?.haConnectionHealthy === false))
+    if (lead.naming.every((name) => viewOf(nodes, name)?.status?.health?.haConnectionHealthy === false))
       return [{ detail: `${naming} do not hear ${lead.node}, which refuses sealwatch` }];
     // Standbys keep naming a dead leader, and a proxy may answer in its place. But a quorum of them would have elected
     // a new one, so this leader is alive.

@@ -97,8 +97,8 @@ function clusterFamilies(probes: readonly NodeProbe[]): readonly Family[] {
   ];
 }
 
-function different(words: readonly (string | undefined)[]): number {
-  return new Set(words.filter((word) => word !== undefined)).size;
+function different(values: readonly (string | undefined)[]): number {
+  return new Set(values.filter((value) => value !== undefined)).size;
 }
 
 /** Takes the probes of a scrape; returns for each node how often its unseal was restarted so far. */

@@ -110,7 +110,7 @@ function pathOf(strokes: readonly Points[], { x, y }: Axes): string {
 }
 
 /** The table below the plot: the date, and each line's first and last value. */
-function table(chart: FittedChart, { legend, width, margin, lastWord }: Layout): readonly (Html | false)[] {
+function table(chart: FittedChart, { legend, width, margin, lastValueHeading }: Layout): readonly (Html | false)[] {
   const { lines, leftOut, from, to, scale } = chart;
   const { top, column, nameWidth, drop } = legend;
   const right = width - margin;
@@ -126,7 +126,7 @@ function table(chart: FittedChart, { legend, width, margin, lastWord }: Layout):
   return [
     text(writeDate(from, to, hasRoom), { x: margin, y: top, ink: "quiet" }),
     text("start", { x: right - column, y: top, ink: "quiet", anchor: "end" }),
-    text(lastWord, { x: right, y: top, ink: "quiet", anchor: "end" }),
+    text(lastValueHeading, { x: right, y: top, ink: "quiet", anchor: "end" }),
     ...rows,
     leftOut > 0 && text(`and ${leftOut} more, not shown`, { x: margin, y: yOf(lines.length), ink: "quiet" }),
   ];
@@ -142,10 +142,10 @@ type TextLook = {
   readonly isBold?: boolean;
 };
 
-function text(words: string, { x, y, anchor = "start", ink = "ink", size, isBold = false }: TextLook): Html {
+function text(content: string, { x, y, anchor = "start", ink = "ink", size, isBold = false }: TextLook): Html {
   const font = [size !== undefined && html` font-size="${size}"`, isBold && html` font-weight="bold"`];
   const baseline = Math.round(y + (size ?? SIZE.font) * 0.95);
-  return html`<text ${inked(ink)} fill="currentColor" x="${Math.round(x)}" y="${baseline}" text-anchor="${anchor}"${font}>${words}</text>`;
+  return html`<text ${inked(ink)} fill="currentColor" x="${Math.round(x)}" y="${baseline}" text-anchor="${anchor}"${font}>${content}</text>`;
 }
 
 function inked(ink: keyof typeof INKS): Html {

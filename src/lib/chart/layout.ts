@@ -12,7 +12,7 @@ export type Frame = {
   /** 0 where the title stands beside the picture. */
   readonly titleHeight: number;
   /** The heading of each line's last value. */
-  readonly lastWord: string;
+  readonly lastValueHeading: string;
 };
 
 export const SIZE = {

@@ -20,8 +20,8 @@ export type Judged = { readonly schema: z.core.$ZodType; readonly value: unknown
 const MAX_KEYS = 101;
 
 /**
- * Words a zod issue for the file's author: what was expected, and the nearest known name. One issue can give several
- * problems.
+ * Describes a zod issue for the file's author: what was expected, and the nearest known name. One issue can give
+ * several problems.
  */
 export function explainIssue(issue: z.core.$ZodIssue, judged: Judged): readonly DocumentProblem[] {
   const { path } = issue;
@@ -155,9 +155,9 @@ function complaint(issue: z.core.$ZodIssue, value: unknown): string {
         ? `must be an address like https://vault-0.example:8200, not ${quoteValue(hideLogin(String(value)))}`
         : `must be ${issue.message}, not ${quoteValue(value)}`;
     case "too_small":
-      return `must ${sizeWords(issue.origin, "at least", Number(issue.minimum))}`;
+      return `must ${describeSize(issue.origin, "at least", Number(issue.minimum))}`;
     case "too_big":
-      return `must ${sizeWords(issue.origin, "at most", Number(issue.maximum))}`;
+      return `must ${describeSize(issue.origin, "at most", Number(issue.maximum))}`;
     default:
       return `is refused: ${issue.message}`;
   }
@@ -168,7 +168,7 @@ function nearestOf(options: readonly string[], value: unknown): string {
   return hint.startsWith("; did you mean") ? hint : "";
 }
 
-function sizeWords(origin: string, bound: string, count: number): string {
+function describeSize(origin: string, bound: string, count: number): string {
   if (origin === "string" && bound === "at least" && count === 1) return "not be empty";
   if (origin === "string") return `have ${bound} ${count} characters`;
   if (origin === "array") return `have ${bound} ${count} ${count === 1 ? "item" : "items"}`;

@@ -122,7 +122,7 @@ function syntaxFindings(file: string, { document, lines }: LocatedDocument): rea
   const errors: readonly YAMLError[] = [...document.errors, ...document.warnings];
   const exhausted = errors.find(({ code }) => code === "RESOURCE_EXHAUSTION");
   if (exhausted !== undefined) return [finding(file, placeOf(lines, exhausted.pos[0]), "nested too deeply")];
-  return errors.map((error) => finding(file, placeOf(lines, error.pos[0]), wordError(error)));
+  return errors.map((error) => finding(file, placeOf(lines, error.pos[0]), describeYamlError(error)));
 }
 
 /**
@@ -157,7 +157,7 @@ function nodeFindings(file: string, { document, lines }: LocatedDocument): reado
   return findings;
 }
 
-function wordError({ code, message }: YAMLError): string {
+function describeYamlError({ code, message }: YAMLError): string {
   if (code === "MULTIPLE_DOCS") return "a second document begins here; one file holds one";
   return message.replace(/^[A-Z](?=[a-z])/u, (letter) => letter.toLowerCase());
 }

@@ -3,7 +3,7 @@ import { isRecord, parseJson } from "../json.ts";
 import type { ServiceAnswer } from "./service-client.ts";
 
 /** What a client knows about its service, for the advice. */
-export type StatusWords = {
+export type StatusHints = {
   /** `Prometheus`. */
   readonly service: string;
   /** The key of its address: `prometheus.url`. */
@@ -15,7 +15,7 @@ export type StatusWords = {
 /** Explains an answer that is not the expected one, with the server's own reason. `why` ends with the advice. */
 export function explainStatus(
   answer: ServiceAnswer,
-  { service, urlKey, ifDenied, ifNotFound = `check ${urlKey}` }: StatusWords,
+  { service, urlKey, ifDenied, ifNotFound = `check ${urlKey}` }: StatusHints,
 ): { readonly reason: FailureReason; readonly why: string } {
   const { statusCode: status, headers, text, quote } = answer;
   if (status < 300)
@@ -26,8 +26,8 @@ export function explainStatus(
     const why = `it redirects${where} (${status}), which is not followed; put its own address in ${urlKey}`;
     return { reason: "refused", why };
   }
-  const words = quote(reasonIn(text));
-  const said = words === "" ? `(${status})` : `(${status}): "${words}"`;
+  const quoted = quote(reasonIn(text));
+  const said = quoted === "" ? `(${status})` : `(${status}): "${quoted}"`;
   if (status >= 500) return { reason: "server-error", why: `server error ${said}; read its log` };
   if (status === 401 || status === 403) return { reason: "denied", why: `it denied access ${said}; ${ifDenied}` };
   if (status === 404) return { reason: "not-found", why: `it found nothing ${said}; ${ifNotFound}` };

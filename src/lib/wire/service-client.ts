@@ -1,5 +1,5 @@
 import { formatBytes } from "../bytes.ts";
-import { explainConnection, type ConnectionWords } from "../connection-error.ts";
+import { explainConnection, type ConnectionHints } from "../connection-error.ts";
 import { formatDuration } from "../duration.ts";
 import { FailureError, refusal, type Failure } from "../failure.ts";
 import { readSecret, readToken, type SecretEnvironment } from "../files/read-secret.ts";
@@ -19,7 +19,7 @@ export type ServiceOptions = {
   /** Default: as long as the request may take. */
   readonly connectMs?: number;
   /** Replaces the usual advice. */
-  readonly advice?: ConnectionWords["advice"] & { readonly "too-large"?: string; readonly slow?: string };
+  readonly advice?: ConnectionHints["advice"] & { readonly "too-large"?: string; readonly slow?: string };
 };
 
 export type ServiceRequest = Omit<WireRequest, "headers"> & {
@@ -32,8 +32,8 @@ export type ServiceRequest = Omit<WireRequest, "headers"> & {
 export type ServiceAnswer = WireResponse & {
   /** Removes the request's secrets: a server may echo them, and `redact` cannot recognise an arbitrary one. */
   readonly hideSecrets: (text: string) => string;
-  /** Makes the server's words fit for a message: one short line, without a secret or a header's value. */
-  readonly quote: (words: string) => string;
+  /** Prepares the server's text for a message: one short line, without a secret or a header's value. */
+  readonly quote: (message: string) => string;
 };
 
 /** A request that got no answer. The caller puts "cannot …" before the message. */
@@ -147,7 +147,7 @@ async function readProxy(
   throw refusal(`${section}.proxy holds no http:// or https:// address; correct it`);
 }
 
-const MAX_WORDS = 300;
+const MAX_QUOTE_LENGTH = 300;
 
 function hiding(secrets: readonly string[], values: readonly string[]): Omit<ServiceAnswer, keyof WireResponse> {
   // A service may echo the request as it is, inside JSON or inside a URL.
@@ -164,13 +164,13 @@ function hiding(secrets: readonly string[], values: readonly string[]): Omit<Ser
     );
   return {
     hideSecrets,
-    quote: (words) => {
+    quote: (message) => {
       const hidden = values
         .filter(Boolean)
-        .reduce(hideValue, hideSecrets(words))
-        .slice(0, 20 * MAX_WORDS);
+        .reduce(hideValue, hideSecrets(message))
+        .slice(0, 20 * MAX_QUOTE_LENGTH);
       const line = redact(hidden.replaceAll(/[\s\p{Cc}]+/gu, " ").trim());
-      return line.length > MAX_WORDS ? `${line.slice(0, MAX_WORDS)}…` : line;
+      return line.length > MAX_QUOTE_LENGTH ? `${line.slice(0, MAX_QUOTE_LENGTH)}…` : line;
     },
   };
 }
@@ -187,7 +187,7 @@ export function requestFailure(
   if (error instanceof FailureError)
     return new RequestFailure({ reason: error.reason, retryable: error.retryable, why: error.message, isUnsent });
   if (error instanceof CutOff) {
-    const words = {
+    const message = {
       timeout: {
         why: `no ${isUnsent ? "connection" : "whole answer"} within ${formatDuration(timeoutMs)}`,
         advice: isUnsent ? "check the network and its policies" : (advice.slow ?? "see whether it is overloaded"),
@@ -198,7 +198,7 @@ export function requestFailure(
         advice: advice["too-large"] ?? "check the address",
       },
     };
-    return new RequestFailure({ ...words[error.kind], reason: error.kind, isUnsent });
+    return new RequestFailure({ ...message[error.kind], reason: error.kind, isUnsent });
   }
   const ownKeys = {
     "certificate-authority": `set ${section}.caFile`,

@@ -79,6 +79,6 @@ function atBest(team: Team, listed: ListedPerson | undefined): Actor {
   });
 }
 
-function names(people: readonly Person[], word: "and" | "or"): string {
-  return people.map(({ name }) => name).join(` ${word} `);
+function names(people: readonly Person[], conjunction: "and" | "or"): string {
+  return people.map(({ name }) => name).join(` ${conjunction} `);
 }

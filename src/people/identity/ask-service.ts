@@ -1,7 +1,7 @@
 import { FailureError, type FailureReason } from "../../lib/failure.ts";
 import type { HttpSettings } from "../../lib/http-settings.ts";
 import { parseJson } from "../../lib/json.ts";
-import { explainStatus, type StatusWords } from "../../lib/wire/explain-status.ts";
+import { explainStatus, type StatusHints } from "../../lib/wire/explain-status.ts";
 import type { ProxyVariables } from "../../lib/wire/proxy.ts";
 import {
   createServiceClient,
@@ -13,7 +13,7 @@ import {
 import { isProtectedAddress } from "../access/sources.ts";
 
 /** A service that says who people are. */
-export type IdentityService = StatusWords & Pick<ServiceClient, "send">;
+export type IdentityService = StatusHints & Pick<ServiceClient, "send">;
 
 export type AskOptions = {
   readonly service: IdentityService;
@@ -22,7 +22,7 @@ export type AskOptions = {
   /** For the whole answer. */
   readonly timeoutMs: number;
   readonly maxBytes?: number;
-  /** An error gives the server's own words. Not for errors that anonymous visitors see. */
+  /** An error quotes the server's message. Not for errors that anonymous visitors see. */
   readonly isQuoted?: true;
 };
 
@@ -32,22 +32,25 @@ const MOST_BYTES = 256 * 1024;
 /** These services usually lie outside the company's network, so the environment's proxy counts by default. */
 export function openIdentityService(
   settings: HttpSettings,
-  { section, ...words }: StatusWords & { readonly section: string },
+  { section, ...messages }: StatusHints & { readonly section: string },
   env: ProxyVariables = {},
 ): IdentityService {
   const open = (proxy: HttpSettings["proxy"]): ServiceClient =>
     createServiceClient({ ...settings, proxy }, { section, environment: { env } });
   const [secure, plain] = [open(settings.proxy ?? "environment"), open("none")];
   // Plain HTTP is allowed on loopback only, and must not leave the machine through a proxy.
-  return { ...words, send: async (request) => await (request.url.startsWith("https:") ? secure : plain).send(request) };
+  return {
+    ...messages,
+    send: async (request) => await (request.url.startsWith("https:") ? secure : plain).send(request),
+  };
 }
 
 export type IssuerConnection = Pick<HttpSettings, "caFile" | "certFile" | "keyFile" | "proxy">;
 
 export function openIssuer(oidc: IssuerConnection, env?: ProxyVariables): IdentityService {
   const ifDenied = "let sealwatch pass whatever stands before the issuer";
-  const words = { service: "an issuer", section: "access.oidc", urlKey: "access.oidc.issuer", ifDenied };
-  return openIdentityService(oidc, words, env);
+  const messages = { service: "an issuer", section: "access.oidc", urlKey: "access.oidc.issuer", ifDenied };
+  return openIdentityService(oidc, messages, env);
 }
 
 /** Over https or loopback, and without redirects. Throws `FailureError`. */

@@ -128,12 +128,14 @@ function personOr(failure: FailureError, token: IdTokenClaims, wanted: WantedCla
   }
 }
 
-/** In our own words, so that nothing from the token leaks except the names of claims and of known algorithms. */
+/** Uses our own messages, so that nothing from the token leaks except the names of claims and of known algorithms. */
 export function whyRefused(error: errors.JOSEError, { audience }: { readonly audience: string }): string {
   if (error instanceof errors.JWTExpired)
     return error.claim === "iat" ? "it is too old; get a new one" : "it has expired; get a new one";
   if (error instanceof errors.JWTClaimValidationFailed)
-    return error.reason === "missing" ? `its claim ${error.claim} is missing` : claimWords(error.claim, audience);
+    return error.reason === "missing"
+      ? `its claim ${error.claim} is missing`
+      : describeClaimError(error.claim, audience);
   if (error instanceof errors.JWSSignatureVerificationFailed) return "its signature is not the issuer's";
   if (error instanceof errors.JWKSNoMatchingKey) return "it is signed with a key that the issuer does not publish";
   if (error instanceof errors.JWKSMultipleMatchingKeys)
@@ -144,7 +146,7 @@ export function whyRefused(error: errors.JOSEError, { audience }: { readonly aud
   return "it is not a signed token (JWT)";
 }
 
-function claimWords(claim: string, audience: string): string {
+function describeClaimError(claim: string, audience: string): string {
   switch (claim) {
     case "iat":
       return "it was issued in the future; compare the clocks";

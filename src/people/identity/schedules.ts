@@ -86,9 +86,9 @@ export async function readOnCall(asked: OnCallSchedule, env: ProxyVariables): Pr
   const { schedule, token, url = usual, ...connection } = asked;
   const what = `the schedule ${schedule} from ${name}`;
   const advice = { ifDenied: "check onCall.token", ifNotFound: "check onCall.schedule and onCall.url" };
-  const words = { service: name, section: "onCall", urlKey: "onCall.url", ...advice };
+  const messages = { service: name, section: "onCall", urlKey: "onCall.url", ...advice };
   const headers = { ...connection.headers, Authorization: { ...token, prefix } };
-  const service = openIdentityService({ ...connection, headers }, words, env);
+  const service = openIdentityService({ ...connection, headers }, messages, env);
   const options = { service, what, timeoutMs: TIMEOUT_MS, maxBytes: PAGE_BYTES, isQuoted: true } as const;
   const invalid = (why: string): FailureError =>
     new FailureError({ reason: "invalid-answer", retryable: true, message: `cannot read ${what}: ${why}` });

@@ -5,7 +5,7 @@ import { redact, type Secret } from "../../lib/secret.ts";
 
 /** The provider answered with an error of OAuth. */
 export class ProviderRefusal extends FailureError {
-  /** The provider's own words, for the log. NEVER show them: they come through the browser, so a link can dictate them. */
+  /** The provider's error description, for the log. NEVER show it: it comes through the browser, so a link can dictate it. */
   readonly description: string | undefined;
 
   constructor(message: string, description: string | undefined) {

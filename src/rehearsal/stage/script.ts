@@ -50,7 +50,7 @@ export function createScript(own: OwnCalls): Script {
       const replies = held.filter(({ answer }) => fits(answer, about)).map((each) => partOf(each, part, arrival));
       const reply = replies.find((each) => each !== undefined);
       if (reply !== undefined) return reply;
-      const message = `the test has no answer for ${partWords(about, part, arrival)}`;
+      const message = `the test has no answer for ${describePart(about, part, arrival)}`;
       if (problems.length === 0)
         problems = [`${message}; add one to the test, or to the top of its file:`, ...sampleLines(about, own)];
       throw new FailureError({ reason: "refused", retryable: false, message });
@@ -96,7 +96,7 @@ function partOf({ answer, since }: Held, part: Part, arrival: number | undefined
   return arrival !== undefined && (before === undefined || arrival > since) ? after : before;
 }
 
-function partWords({ name, with: given }: Asked, part: Part, arrival: number | undefined): string {
+function describePart({ name, with: given }: Asked, part: Part, arrival: number | undefined): string {
   const values = Object.entries(given).map(([input, value]) => `${input}: ${JSON.stringify(value)}`);
   const call = values.length === 0 ? name : `${name} with { ${values.join(", ")} }`;
   if (part === "proof") return `the proof of ${call}, ${arrival === undefined ? "before" : "after"} the call`;

@@ -163,7 +163,7 @@ function typeOfChain(chain: readonly string[], scope: Scope): ValueType | undefi
   });
 }
 
-/** Words the refusal of a field that a type does not have. */
+/** The error message for a field that a type does not have. */
 function unknownField(owner: string, field: string, type: ValueType): string {
   return `"${owner}" has no "${field}"${suggestion(field, fieldNames(type))}`;
 }
@@ -174,10 +174,10 @@ function explainRefusal(error: unknown, text: string, scope: Scope, names: Names
     return { message: error instanceof RangeError ? "too deeply nested" : "cannot be understood", offset: 0 };
   const offset = Math.min(error.range?.start ?? 0, Math.max(0, text.length - 1));
   const node = error.node as ASTNode | undefined;
-  return { message: wordRefusal(error, node, scope, names), offset };
+  return { message: describeRefusal(error, node, scope, names), offset };
 }
 
-function wordRefusal(
+function describeRefusal(
   error: { code: string; summary: string },
   node: ASTNode | undefined,
   scope: Scope,
@@ -191,7 +191,7 @@ function wordRefusal(
     const owner = ownerOf(node.args[0], scope);
     if (owner !== undefined) return unknownField(owner.name, node.args[1], owner.type);
   }
-  return wordCode(error);
+  return describeErrorCode(error);
 }
 
 function usageOf(name: string): string | undefined {
@@ -209,7 +209,7 @@ function ownerOf(node: ASTNode, scope: Scope): { readonly name: string; readonly
   return type === "any" ? undefined : { name: readChain(node)?.join(".") ?? checkedType.name, type };
 }
 
-function wordCode({ code, summary }: { code: string; summary: string }): string {
+function describeErrorCode({ code, summary }: { code: string; summary: string }): string {
   if (code === "unexpected_token" && summary.endsWith("EOF")) return "it ends too early";
   if (code !== "no_such_overload") return summary.replace(/^[A-Z](?=[a-z])/u, (letter) => letter.toLowerCase());
   const said = summary.replace(/^no such overload: (.*)$/u, '"$1" is not possible');

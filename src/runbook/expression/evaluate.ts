@@ -74,7 +74,7 @@ function reasonOf(error: unknown): string {
 
 /** In a dry run, stands for the result of a step that was not run. No real output has these keys. */
 export type Placeholder = {
-  /** When the result will be known, in words. */
+  /** A description of when the result will be known. */
   readonly $known: string;
   /** Not even `has(…)` is known, because a real run may skip the step. */
   readonly $mayBeSkipped: boolean;

@@ -46,10 +46,12 @@ export function expandNames(text: string, names: Names, within: readonly string[
   );
 }
 
-/** Parsing costs as much as compiling, so it is skipped for a text without any such word. */
+/** Parsing costs as much as compiling, so it is skipped for a text without any such identifier. */
 function candidatesIn(text: string, names: Names): readonly Visit[] {
-  const words = text.match(/(?<![\w.])[a-z]\w*/gu) ?? [];
-  const tree = words.some((word) => Object.hasOwn(names, word) || hiddenOf(word) !== undefined) && parseTree(text);
+  const identifiers = text.match(/(?<![\w.])[a-z]\w*/gu) ?? [];
+  const tree =
+    identifiers.some((identifier) => Object.hasOwn(names, identifier) || hiddenOf(identifier) !== undefined) &&
+    parseTree(text);
   return tree === false || tree === undefined ? [] : visitTree(tree);
 }
 

@@ -74,12 +74,12 @@ function writeOrUnknown(expression: Expression, values: ExpressionValues): strin
   try {
     return writeJson(evaluate(expression, values));
   } catch (error) {
-    return unknownWords(error);
+    return describeUnknown(error);
   }
 }
 
 /** What people read in place of a value or a sentence whose expression threw. */
-export function unknownWords(error: unknown): string {
+export function describeUnknown(error: unknown): string {
   return error instanceof NotKnownYet ? `(${error.known})` : "(unknown)";
 }
 
@@ -137,7 +137,7 @@ function unsafe(source: string): FailureError {
 }
 
 /**
- * True if a template picks its words by the condition: each comparison of the condition, or its negation, appears
+ * True if a template picks its wording by the condition: each comparison of the condition, or its negation, appears
  * before a `?` in the template. Such a text was written for both outcomes; merely using the same values is not enough.
  */
 export function branchesOn(template: Template, condition: Expression): boolean {

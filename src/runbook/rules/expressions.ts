@@ -59,12 +59,12 @@ export const useBeforeExists: Rule = {
           yield {
             path: place.path,
             offset: place.offset + stray.offset,
-            message: `${stray.name === undefined ? "" : `the name "${stray.name}": `}${wordStray(stray, own)}`,
+            message: `${stray.name === undefined ? "" : `the name "${stray.name}": `}${describeStray(stray, own)}`,
           };
   },
 };
 
-function wordStray({ step, why }: StrayReference, { before }: OwnStep): string {
+function describeStray({ step, why }: StrayReference, { before }: OwnStep): string {
   if (why === "later") return `steps.${step} is read before it exists: step "${step}" does not come earlier`;
   if (why === "no-result") return `steps.${step} never has a value: step "${step}" gives none`;
   if (why === "cancel") return `steps.${step} is read before it exists: step "${step}" is one of "onCancel"`;

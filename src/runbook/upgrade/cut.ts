@@ -48,14 +48,14 @@ const VALUE = "x";
 function readOn(behind: readonly Behind[], piece: Piece): readonly Behind[] {
   const after = isChoice(piece)
     ? [piece.yes, piece.no].flatMap((branch) => branch.reduce(readOn, behind))
-    : behind.map((each) => readWords(each, typeof piece === "string" ? piece : VALUE));
+    : behind.map((each) => scanText(each, typeof piece === "string" ? piece : VALUE));
   return [...new Map(after.map((each) => [`${each.inBlock}${each.line}`, each])).values()];
 }
 
-function readWords(behind: Behind, words: string): Behind {
-  const all = behind.line + words;
+function scanText(behind: Behind, text: string): Behind {
+  const all = behind.line + text;
   const line = all.slice(Math.max(0, all.lastIndexOf("\n")));
-  const togglesBlock = words.split(FENCE).length % 2 === 0;
+  const togglesBlock = text.split(FENCE).length % 2 === 0;
   return {
     line: line.length > 2 * EDGE ? line.slice(0, EDGE) + line.slice(-EDGE) : line,
     inBlock: behind.inBlock !== togglesBlock,

@@ -3,7 +3,7 @@ import { splitTemplate } from "../expression/split-template.ts";
 import { parseTree, sourceOf } from "../expression/syntax-tree.ts";
 import { follows, type Claim } from "./conditions.ts";
 
-/** What a text consists of: words, the value of an expression, or a `? :` that chooses between more pieces. */
+/** A piece of a text: a literal, the value of an expression, or a `? :` that chooses between more pieces. */
 export type Piece = string | { readonly value: string } | Choice;
 
 export type Choice = { readonly condition: ASTNode; readonly yes: readonly Piece[]; readonly no: readonly Piece[] };
@@ -45,7 +45,7 @@ function readParts(template: string, read: (tree: ASTNode) => readonly Piece[]):
     else if (tree === undefined) return undefined;
     else pieces.push(...read(tree));
   }
-  return joinWords(pieces);
+  return joinLiterals(pieces);
 }
 
 function piecesOf(node: ASTNode, around: Surroundings, isText = givesText(node)): readonly Piece[] {
@@ -78,7 +78,7 @@ function choiceOf(
   around: Surroundings,
   read: (branch: ASTNode) => readonly Piece[],
 ): readonly Piece[] {
-  const choice = { condition, yes: joinWords(read(yes)), no: joinWords(read(no)) };
+  const choice = { condition, yes: joinLiterals(read(yes)), no: joinLiterals(read(no)) };
   const name = builtInName(choice, around);
   return [name === undefined ? choice : { value: name }];
 }
@@ -104,12 +104,12 @@ type Equality = { readonly left: string; readonly right: ASTNode; readonly same:
 /** Reads `left == right ? "same" : "other"`, also when it is written with `!=`. */
 function equalityOf({ condition, yes, no }: Choice): Equality | undefined {
   if (condition.op !== "==" && condition.op !== "!=") return undefined;
-  const [same, other] = (condition.op === "==" ? [yes, no] : [no, yes]).map(onlyWords);
+  const [same, other] = (condition.op === "==" ? [yes, no] : [no, yes]).map(onlyLiteral);
   if (same === undefined || other === undefined) return undefined;
   return { left: sourceOf(condition.args[0]), right: condition.args[1], same, other };
 }
 
-function onlyWords(pieces: readonly Piece[]): string | undefined {
+function onlyLiteral(pieces: readonly Piece[]): string | undefined {
   return pieces.every((piece) => typeof piece === "string") ? pieces.join("") : undefined;
 }
 
@@ -144,14 +144,14 @@ export function assume(pieces: readonly Piece[], claim: Claim): readonly Piece[]
     if (holds !== undefined) return assume(holds ? piece.yes : piece.no, claim);
     return [{ ...piece, yes: assume(piece.yes, claim), no: assume(piece.no, claim) }];
   });
-  return joinWords(assumed);
+  return joinLiterals(assumed);
 }
 
 export function countChoices(pieces: readonly Piece[]): number {
   return pieces.filter(isChoice).reduce((sum, { yes, no }) => sum + 1 + countChoices(yes) + countChoices(no), 0);
 }
 
-function joinWords(pieces: readonly Piece[]): readonly Piece[] {
+function joinLiterals(pieces: readonly Piece[]): readonly Piece[] {
   const joined: Piece[] = [];
   for (const piece of pieces) {
     const last = joined.at(-1);
@@ -163,11 +163,11 @@ function joinWords(pieces: readonly Piece[]): readonly Piece[] {
 
 /** Writes pieces that hold no choice as a template. */
 export function writeTemplate(pieces: readonly Piece[]): string {
-  const written = joinWords(pieces).map((piece, index, all) => {
+  const written = joinLiterals(pieces).map((piece, index, all) => {
     if (isChoice(piece)) throw new Error("a choice cannot be written as a template");
     if (typeof piece !== "string") return `\${${piece.value}}`;
     const escaped = piece.replaceAll("${", () => "$${");
-    // A dollar sign before `${` would turn the expression into words.
+    // A dollar sign before `${` would turn the expression into literal text.
     return index === all.length - 1 ? escaped : escaped.replace(/\$+$/u, (signs) => `\${"${signs}"}`);
   });
   return written.join("");

@@ -38,9 +38,9 @@ const AS_COMMAND: Manner = { cut: (pieces) => [pieces], tidy: (text) => text };
 const AS_TEXT: Manner = {
   cut: cutIntoSentences,
   tidy: (text) => {
-    const words = text.trim();
+    const content = text.trim();
     const breaks = text.slice(text.trimEnd().length).replaceAll(/[^\n]/gu, "");
-    return words === "" ? "" : words + breaks;
+    return content === "" ? "" : content + breaks;
   },
 };
 

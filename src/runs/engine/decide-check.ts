@@ -29,7 +29,7 @@ function recordStep(command: Command<"record-check">, run: OpenRun, program: Pro
   const { step, at, outcome } = command;
   const plan = (text: string, annotations?: Annotations): Decision =>
     happened(...followedBy(run, [plannedStep(step, text, at, annotations)], (state) => advance(state, at, program)));
-  const later = laterWords(run, step);
+  const later = describeRealRun(run, step);
   if (!outcome.ok) {
     if (later !== undefined) return plan(`${later}; now: ${outcome.failure.message}`);
     return happened(...fail(run, { step, failure: outcome.failure, at, program }));
@@ -54,7 +54,7 @@ function recordStep(command: Command<"record-check">, run: OpenRun, program: Pro
 }
 
 /** Says what a real run would do, where a dry run's reading proves nothing: at a wait, or after a left-out change. */
-function laterWords(run: OpenRun, step: string): string | undefined {
+function describeRealRun(run: OpenRun, step: string): string | undefined {
   const declared = stepOf(run, step);
   if ("wait" in declared) return `Would wait until ${declared.until} holds`;
   if (!("check" in declared) || !leftOutChange(run)) return undefined;

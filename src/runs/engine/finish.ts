@@ -12,7 +12,7 @@ type Succeeded = Extract<RunEvent, { type: "StepSucceeded" }>;
 /** A step that ends its runbook early: a check's `otherwise`, or a `say`. */
 type Finishing = Annotated & {
   readonly finish: "resolved" | "stopped";
-  /** The step's end, if `message` follows as the run's last words. */
+  /** The step's end, if `message` follows as the run's final message. */
   readonly ended: Succeeded;
   readonly message: string;
   /** The step's text if only an included runbook ends. It includes `message`. */
@@ -80,5 +80,5 @@ export function listedSteps(run: OpenRun | FinishedRun): readonly StepRecord[] {
   });
 }
 
-/** The text of a `say` whose message became the run's last words. */
+/** The text of a `say` whose message became the run's final message. */
 export const ENDS_HERE = "The run ends here.";

@@ -3,7 +3,7 @@ import { formatDuration } from "../../lib/duration.ts";
 import type { Remedy } from "../../lib/remedy.ts";
 import { shellWord } from "../../lib/shell-word.ts";
 import type { Site } from "../../lib/site.ts";
-import { conditionWords, previewTemplate, valueWords } from "../../runbook/expression/in-words.ts";
+import { describeCondition, previewTemplate, describeValue } from "../../runbook/expression/describe-expression.ts";
 import {
   stepKind,
   type CheckStep,
@@ -18,16 +18,16 @@ import { sentencesOf, type Choice } from "../../runbook/text.ts";
 import { wantsLock } from "./advance.ts";
 import { gateTerms, type GateTerms } from "./gate-terms.ts";
 import {
-  gateWords,
-  stopWords,
+  describeGate,
+  describeStop,
   meaningsIn,
   numbered,
   vocabularyAt,
   type NumberedStep,
   type Place,
   type Summaries,
-} from "./flow-words.ts";
-import { answerWords } from "./view.ts";
+} from "./flow-text.ts";
+import { describeValidAnswers } from "./view.ts";
 
 /** A plain-language description of a runbook, before any run. Its strings have the formatting of a runbook's texts. */
 export type Flow = {
@@ -91,7 +91,10 @@ export function flowOf(book: RunbookWithIncludes, summaries: Summaries, inputs: 
       all,
       [runbook, ...Object.values(book.included)].some(({ goal }) => goal !== undefined),
     ),
-    onAbort: { says: abortWords(book, all), steps: describeSteps(numbered(runbook.onCancel?.steps ?? [], "A"), after) },
+    onAbort: {
+      says: describeAbort(book, all),
+      steps: describeSteps(numbered(runbook.onCancel?.steps ?? [], "A"), after),
+    },
     names: namesOf(book, own),
   };
 }
@@ -100,7 +103,7 @@ function namesOf({ runbook, included }: RunbookWithIncludes, steps: readonly Num
   const vocabulary = vocabularyAt({ runbook, included, visible: ownSteps(steps) });
   return Object.entries(runbook.names ?? {})
     .filter(([name]) => vocabulary.expand([name])[0] === name)
-    .map(([name, expression]) => ({ name, means: valueWords(expression, vocabulary) }));
+    .map(([name, expression]) => ({ name, means: describeValue(expression, vocabulary) }));
 }
 
 export function flatten(steps: readonly FlowStep[]): readonly FlowStep[] {
@@ -119,7 +122,7 @@ function ownSteps(steps: readonly NumberedStep[]): readonly NumberedStep[] {
 }
 
 /** "step 4" or "steps 4, 7 and 9" */
-function stepsWords(steps: readonly FlowStep[], joint: "and" | "or"): string {
+function formatStepNumbers(steps: readonly FlowStep[], joint: "and" | "or"): string {
   const numbers = steps.map(({ number }) => number);
   const last = numbers.pop();
   if (numbers.length === 0) return `step ${last}`;
@@ -132,9 +135,9 @@ function summaryOf(all: readonly FlowStep[], locks: boolean): readonly string[] 
   return [
     changes.length === 0
       ? "sealwatch only reads, and changes nothing."
-      : `sealwatch changes something only in ${stepsWords(changes, "and")}, after approval.`,
+      : `sealwatch changes something only in ${formatStepNumbers(changes, "and")}, after approval.`,
     ...(locks && changes.length > 0 ? ["From its first change on, the run has the cluster to itself."] : []),
-    ...(people.length === 0 ? [] : [`It may need a person's work or answer in ${stepsWords(people, "and")}.`]),
+    ...(people.length === 0 ? [] : [`It may need a person's work or answer in ${formatStepNumbers(people, "and")}.`]),
   ];
 }
 
@@ -146,15 +149,15 @@ function endsOf(all: readonly FlowStep[], hasGoal: boolean): readonly string[] {
   const unless = all.every(({ onFailure }) => onFailure === "ask") ? "" : ", unless the step says otherwise";
   const refused = all.some(({ kind }) => kind === "do") ? " A gate that is rejected or expires fails its step." : "";
   return [
-    `*Resolved* after the last step${resolved.length === 0 ? "" : `, or in ${stepsWords(resolved, "or")}`}.`,
+    `*Resolved* after the last step${resolved.length === 0 ? "" : `, or in ${formatStepNumbers(resolved, "or")}`}.`,
     ...(hasGoal ? ["*Stopped* instead, unless a new reading shows that the goal is reached."] : []),
-    ...(stopped.length === 0 ? [] : [`*Stopped* in ${stepsWords(stopped, "or")}.`]),
-    ...(fatal.length === 0 ? [] : [`*Failed* if ${stepsWords(fatal, "or")} fails.`]),
+    ...(stopped.length === 0 ? [] : [`*Stopped* in ${formatStepNumbers(stopped, "or")}.`]),
+    ...(fatal.length === 0 ? [] : [`*Failed* if ${formatStepNumbers(fatal, "or")} fails.`]),
     `If a step fails, the run waits until a person retries, skips or aborts${unless}.${refused}`,
   ];
 }
 
-function abortWords({ runbook: { onCancel } }: RunbookWithIncludes, all: readonly FlowStep[]): string {
+function describeAbort({ runbook: { onCancel } }: RunbookWithIncludes, all: readonly FlowStep[]): string {
   const undone = all.some(({ kind }) => kind === "do" || kind === "manual") ? "Nothing is undone. " : "";
   if (onCancel === undefined) return `${undone}The run ends as aborted.`;
   return `${undone}These steps still run, for ${formatDuration(onCancel.timeout)} at most; then the run ends as aborted.`;
@@ -201,7 +204,10 @@ function describeKind({ number, step }: NumberedStep, context: Context): StepDes
   if ("do" in step) return describeAction(step, context);
   if ("manual" in step) return describeManual(step, context);
   if ("ask" in step)
-    return { does: [`A person answers with ${answerWords(step.answer)}.`], texts: text("Asks", step.ask, context) };
+    return {
+      does: [`A person answers with ${describeValidAnswers(step.answer)}.`],
+      texts: text("Asks", step.ask, context),
+    };
   if ("causes" in step)
     return {
       does: [`Lists the findings, likely causes first: ${step.causes.map(({ subject }) => subject).join(", ")}.`],
@@ -218,12 +224,12 @@ function describeKind({ number, step }: NumberedStep, context: Context): StepDes
     };
   const inside = { ...context, path: `${context.path}${step.id}.` };
   if ("forEach" in step) {
-    const list = valueWords(step.forEach, vocabularyAt(context));
+    const list = describeValue(step.forEach, vocabularyAt(context));
     const steps = describeSteps(numbered(step.steps, `${number}.`), inside);
     return { does: [`For each \`${step.as}\` in ${list}, one after the other:`], steps };
   }
   const runbook = context.included[step.include];
-  const description = { does: [`Follows the runbook ${callWords(step.include, step.with, context)}.`] };
+  const description = { does: [`Follows the runbook ${describeCall(step.include, step.with, context)}.`] };
   if (runbook === undefined) return description;
   const other = { ...inside, runbook, inputs: {}, visible: [], include: number };
   const inner = numbered(runbook.steps, `${number}.`);
@@ -234,15 +240,15 @@ function describeKind({ number, step }: NumberedStep, context: Context): StepDes
 
 function describeCheck(step: CheckStep, context: Context): StepDescription {
   const { expect, shows, otherwise } = step;
-  const reads = `Check: ${summaryWords(step.check, context)}.`;
-  const call = callWords(step.check, step.with, context);
+  const reads = `Check: ${callSummary(step.check, context)}.`;
+  const call = describeCall(step.check, step.with, context);
   if (expect === undefined) return { does: [reads], call, texts: showsOf(shows, "Shows", context) };
-  const ifNot = `If ${conditionWords(expect, vocabularyAt(context), false)},`;
+  const ifNot = `If ${describeCondition(expect, vocabularyAt(context), false)},`;
   const texts = [
     ...showsOf(shows, `If ${condition(expect, context)}, shows`, context),
     ...text(`${ifNot} says`, otherwise?.say, context),
   ];
-  const description = { does: [reads, ...stopWords(step, context)], call, texts };
+  const description = { does: [reads, ...describeStop(step, context)], call, texts };
   if (otherwise?.finish !== undefined) return { ...description, end: endOf(otherwise.finish, ifNot, context) };
   return {
     ...description,
@@ -265,24 +271,24 @@ function endOf(outcome: "resolved" | "stopped", lead: string, { include }: Conte
 function describeWait(step: WaitStep, context: Context): StepDescription {
   return {
     does: [
-      `Check every ${formatDuration(step.every)}: ${summaryWords(step.wait, context)}.`,
+      `Check every ${formatDuration(step.every)}: ${callSummary(step.wait, context)}.`,
       `Waits until ${condition(step.until, context)}. Fails after ${formatDuration(step.timeout)}.`,
     ],
-    call: callWords(step.wait, step.with, context),
+    call: describeCall(step.wait, step.with, context),
     texts: text("Shows", step.progress, context),
   };
 }
 
 function describeAction(step: DoStep, context: Context): StepDescription {
   const description = {
-    does: [`Action: ${summaryWords(step.do, context)}.`],
-    call: callWords(step.do, step.with, context),
+    does: [`Action: ${callSummary(step.do, context)}.`],
+    call: describeCall(step.do, step.with, context),
     texts: text("Shows", step.shows, context),
   };
   const { danger, remedy } = context.summaries.actions.get(step.do) ?? {};
   if (danger === undefined) return description;
   const terms = gateTerms(danger, step.gate);
-  return { ...description, ...(remedy && { remedy }), gate: { danger, ...terms, says: gateWords(terms) } };
+  return { ...description, ...(remedy && { remedy }), gate: { danger, ...terms, says: describeGate(terms) } };
 }
 
 function describeManual({ manual, commands, watch }: ManualStep, context: Context): StepDescription {
@@ -297,17 +303,17 @@ function describeManual({ manual, commands, watch }: ManualStep, context: Contex
   if (watch === undefined) return { does: ["A person does this, and confirms it."], texts };
   const does = [
     `A person does this. The run goes on by itself when ${condition(watch.until, context)}.`,
-    `Check every ${formatDuration(watch.every)}: ${summaryWords(watch.check, context)}.`,
+    `Check every ${formatDuration(watch.every)}: ${callSummary(watch.check, context)}.`,
   ];
-  return { does, call: callWords(watch.check, watch.with, context), texts };
+  return { does, call: describeCall(watch.check, watch.with, context), texts };
 }
 
-function summaryWords(name: string, { summaries: { checks, actions } }: Context): string {
+function callSummary(name: string, { summaries: { checks, actions } }: Context): string {
   return (checks.get(name) ?? actions.get(name))?.summary.trim().replace(/[.]$/u, "") ?? `\`${name}\``;
 }
 
 /** "`vault.health` with node: <node>" */
-function callWords(name: string, given: CheckStep["with"], context: Context): string {
+function describeCall(name: string, given: CheckStep["with"], context: Context): string {
   const values = Object.entries(given).map(([input, value]) => `${input}: ${preview(String(value), context).trim()}`);
   return `\`${name}\`${values.length === 0 ? "" : ` with ${values.join(", ")}`}`;
 }
@@ -328,7 +334,7 @@ function partsOf(given: string | readonly Choice[], context: Context): FlowText[
 }
 
 function condition(expression: string, context: Context): string {
-  return conditionWords(expression, vocabularyAt(context));
+  return describeCondition(expression, vocabularyAt(context));
 }
 
 function preview(template: string, context: Context): string {

@@ -142,7 +142,7 @@ export type Checking = {
 /** A check of a goal is being read. */
 export type GoalReading = Annotated & {
   readonly since: Timestamp;
-  /** The last words of a step that ends its runbook early. */
+  /** The final message of a step that ends its runbook early. */
   readonly ending?: string;
   /** That step, in an included runbook. It would announce success, so it ends only after the reading. */
   readonly deferred?: StepEnd;

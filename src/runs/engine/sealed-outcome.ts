@@ -10,7 +10,7 @@ import { viewRun, type RunView } from "./view.ts";
 type AnyRun = OpenRun | FinishedRun;
 
 /** How a run ended: a heading, and the rest. */
-export type RunOutcome = { readonly word: string; readonly text: string };
+export type RunOutcome = { readonly heading: string; readonly text: string };
 
 export const REOPEN_RUNBOOK = "reopen-after-seal";
 
@@ -28,7 +28,7 @@ export function sealedOutcome(run: AnyRun): RunOutcome | undefined {
   const at = sealedAt(run);
   const day = formatMinute(run.finishedAt).slice(0, 11);
   const how = at === undefined ? "on purpose" : `by ${run.startedBy.name} at ${formatMinute(at).replace(day, "")} UTC`;
-  return { word: `Sealed ${how}`, text: `Clients cannot use ${run.cluster} until it is reopened. ${run.text}` };
+  return { heading: `Sealed ${how}`, text: `Clients cannot use ${run.cluster} until it is reopened. ${run.text}` };
 }
 
 /** The state that people see. JSON, metrics and the exit code say `resolved` where this says `sealed`. */
@@ -38,7 +38,7 @@ export function shownState(run: AnyRun): RunView["state"] | "sealed" {
 
 export function shownStateText(run: AnyRun): string {
   const sealed = sealedOutcome(run);
-  return sealed === undefined ? viewRun(run).stateText : `${sealed.word}. ${sealed.text}`;
+  return sealed === undefined ? viewRun(run).stateText : `${sealed.heading}. ${sealed.text}`;
 }
 
 /** Undefined if the run found the cluster sealed, and so cannot say who sealed it. */

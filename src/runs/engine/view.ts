@@ -292,14 +292,16 @@ function choiceArguments(choice: RunChoice, { gate, choices, question }: RunView
   return WITH_REASON.has(choice) || isUnknown ? ` --reason ${reason === undefined ? "'WHY'" : shellWord(reason)}` : "";
 }
 
-/** Describes what answers the run's question, in words that follow "answer with". */
+/** Describes the valid answers to the run's question, as a phrase that follows "answer with". */
 export function expectedAnswer({ question }: RunView): string {
   if (question === undefined) return "";
-  return question.phrase === undefined ? answerWords(question.answer) : `the cluster's name, ${question.phrase}`;
+  return question.phrase === undefined
+    ? describeValidAnswers(question.answer)
+    : `the cluster's name, ${question.phrase}`;
 }
 
-/** Describes the valid answers, in words that follow "answer with". */
-export function answerWords(answer: Answer): string {
+/** Describes the valid answers, as a phrase that follows "answer with". */
+export function describeValidAnswers(answer: Answer): string {
   switch (answer.type) {
     case "enum":
       return `one of ${answer.options.join(", ")}`;

@@ -8,7 +8,7 @@ import { digest, recordRun, type Report } from "./format-1/record.ts";
 /** Name and version of the form of an exported run. */
 const EXPORT_FORMAT = "sealwatch-run-export/1";
 
-/** Written into every export, so that it can be verified without sealwatch. Its words are part of the format. */
+/** Written into every export, so that it can be verified without sealwatch. Its wording is part of the format. */
 export const HASH_RULE =
   "The hash of an entry is the SHA-256, in hex, of four lines joined by line feeds (and none at the end): the hash of the entry before it (64 zeros for the first), the entry's text exactly as it stands here (canonical JSON: keys sorted, no spaces), the id of the run, the entry's sequence. The last hash is the head.";
 

@@ -89,7 +89,7 @@ function stepRow(step: ReportedStep, book: RunbookWithIncludes): readonly Cell[]
   ];
 }
 
-/** An entry about a step begins with the step's path and a colon. What a person caused has no words of the runbook. */
+/** An entry about a step begins with the step's path and a colon. An entry caused by a person has no text from the runbook. */
 export function timelineRow({ at, who, text }: Report["timeline"][number], book: RunbookWithIncludes): readonly Cell[] {
   const [step = ""] = text.split(":", 1);
   const isEnd = text.startsWith("the run ended");

@@ -6,7 +6,7 @@ import type { FinishedRun, LockHolder, OpenRun } from "../engine/run.ts";
 import { viewRun } from "../engine/view.ts";
 import { recordRun, redactTexts, reportGate, reportStep, type Report } from "./format-1/record.ts";
 
-/** The run in the product's current words, for people. No verification depends on them. Secrets are redacted. */
+/** The run in the product's current wording, for people. No verification depends on it. Secrets are redacted. */
 export function reportRun(run: OpenRun | FinishedRun, events: readonly RunEvent[]): Report {
   const worded = {
     text: viewRun(run).stateText,

@@ -26,7 +26,7 @@ export function createCallProgress(timers: Timers, record: (text: string) => voi
     report: (text) => {
       latest = text;
       if (isEnded || text === recorded) return;
-      const isNews = recorded === undefined || wordsOf(text) !== wordsOf(recorded);
+      const isNews = recorded === undefined || withoutNumbers(text) !== withoutNumbers(recorded);
       if (due !== undefined && (due.isNews || !isNews)) return;
       due?.cancel();
       due = { isNews, cancel: timers.after(isNews ? NEWS_AFTER_MS : NUMBERS_AFTER_MS, flush) };
@@ -39,6 +39,6 @@ export function createCallProgress(timers: Timers, record: (text: string) => voi
 }
 
 /** Without the numbers and their units of bytes. */
-function wordsOf(text: string): string {
+function withoutNumbers(text: string): string {
   return text.replaceAll(/[\d.,]+(?: ?[kKMGT]?i?B\b)?/gu, "");
 }

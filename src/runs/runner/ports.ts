@@ -142,7 +142,7 @@ export type MessageStore = {
   readonly list: (prefix: string) => Promise<readonly SentMessage[]>;
 };
 
-/** Texts by key, shared by all replicas. The word before a key's colon names its owner, as in `schedule:nightly`. */
+/** Texts by key, shared by all replicas. The prefix before a key's colon names its owner, as in `schedule:nightly`. */
 export type RecordStore = {
   readonly get: (key: string) => Promise<string | undefined>;
   readonly put: (key: string, value: string) => Promise<void>;

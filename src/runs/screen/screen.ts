@@ -77,7 +77,7 @@ export function outcomeOf(run: FinishedRun): RunOutcome {
   const sealed = sealedOutcome(run);
   if (sealed !== undefined) return sealed;
   const { result, text } = run;
-  const own = result === "stopped" ? /^(?<bold>\*?)(?<word>Not fixed|Not verified|Stopped): /u.exec(text) : null;
-  const { word = result.charAt(0).toUpperCase() + result.slice(1), bold = "" } = own?.groups ?? {};
-  return { word, text: bold + text.slice(own?.[0].length ?? 0) };
+  const own = result === "stopped" ? /^(?<bold>\*?)(?<heading>Not fixed|Not verified|Stopped): /u.exec(text) : null;
+  const { heading = result.charAt(0).toUpperCase() + result.slice(1), bold = "" } = own?.groups ?? {};
+  return { heading, text: bold + text.slice(own?.[0].length ?? 0) };
 }

@@ -87,8 +87,8 @@ export function doubled(data: Record<string, unknown>): SimulatedAnswer {
   return { ...answer, body: { ...data, ...(answer.body as Record<string, unknown>) } };
 }
 
-export function errors(statusCode: number, ...words: readonly string[]): SimulatedAnswer {
-  return raw({ errors: words }, statusCode);
+export function errors(statusCode: number, ...messages: readonly string[]): SimulatedAnswer {
+  return raw({ errors: messages }, statusCode);
 }
 
 /** Answers that several paths share, in the real servers' words. */

@@ -4,12 +4,12 @@ import { optionsOf } from "../../runbook/input-value.ts";
 import { requiredPhrase } from "../../runs/engine/guard.ts";
 import { stepTarget } from "../../runs/engine/prompt.ts";
 import type { Asking, OpenRun } from "../../runs/engine/run.ts";
-import { answerWords } from "../../runs/engine/view.ts";
+import { describeValidAnswers } from "../../runs/engine/view.ts";
 import { answerOptions } from "../../runs/screen/request.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
 import { context, section } from "../draw/content.ts";
 import { line } from "../draw/mrkdwn.ts";
-import { stepTitle } from "../draw/run-words.ts";
+import { stepTitle } from "../draw/run-status.ts";
 import { runText } from "../draw/runbook-text.ts";
 import { BLOCKS, readTarget, readValue, VIEWS, writeTarget, writeValue } from "../ids.ts";
 import type { Place } from "../outgoing.ts";
@@ -45,7 +45,7 @@ export function answerModal({ run, phase, clusters, place }: AnswerForm): types.
       field(BLOCKS.answer, `Type the cluster's name, ${phrase}`),
     ]);
   const label = "Your answer";
-  const typed = field(BLOCKS.answer, label, { hint: `Answer with ${answerWords(phase.answer)}.` });
+  const typed = field(BLOCKS.answer, label, { hint: `Answer with ${describeValidAnswers(phase.answer)}.` });
   return modal(VIEWS.answer, { title: "Answer", submit: "Answer" }, metadata, [
     question,
     context("never enter a token or a key share: sealwatch does not ask for them"),

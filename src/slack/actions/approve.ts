@@ -1,9 +1,16 @@
 import type { types } from "@slack/bolt";
 import type { Timestamp } from "../../lib/clock.ts";
 import { context, section } from "../draw/content.ts";
-import { demandWords, differenceBlocks, leftOf, motionWords, planBlocks, voteBlocks } from "../draw/gate.ts";
+import {
+  describeRequirement,
+  differenceBlocks,
+  leftOf,
+  describeRequest,
+  planBlocks,
+  voteBlocks,
+} from "../draw/gate.ts";
 import { bold, line, time } from "../draw/mrkdwn.ts";
-import { stepTitle } from "../draw/run-words.ts";
+import { stepTitle } from "../draw/run-status.ts";
 import { BLOCKS, readValue, VIEWS } from "../ids.ts";
 import type { Place } from "../outgoing.ts";
 import { inputValue } from "../payloads.ts";
@@ -51,7 +58,9 @@ export function confirmGateModal({ run, gate, place, now }: ConfirmGateForm): ty
     ...metadataOf(place),
   };
   return modal(VIEWS.confirmGate, { title: "Approve", submit: "Approve" }, metadata, [
-    section(`:warning: *${line(stepTitle(run, gate.step))}*\n${motionWords(run, gate)}\n${demandWords(gate, run)}`),
+    section(
+      `:warning: *${line(stepTitle(run, gate.step))}*\n${describeRequest(run, gate)}\n${describeRequirement(gate, run)}`,
+    ),
     ...planBlocks(gate.plan),
     ...differenceBlocks(gate),
     ...voteBlocks(gate),

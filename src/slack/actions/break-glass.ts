@@ -1,8 +1,8 @@
 import type { types } from "@slack/bolt";
 import { section } from "../draw/content.ts";
-import { motionWords, planBlocks } from "../draw/gate.ts";
+import { describeRequest, planBlocks } from "../draw/gate.ts";
 import { line } from "../draw/mrkdwn.ts";
-import { stepTitle } from "../draw/run-words.ts";
+import { stepTitle } from "../draw/run-status.ts";
 import { BLOCKS, VIEWS } from "../ids.ts";
 import type { Place } from "../outgoing.ts";
 import { inputValue } from "../payloads.ts";
@@ -34,7 +34,7 @@ export function breakGlassModal({ run, gate }: FoundGate, place: Place): types.M
     section(
       `:rotating_light: *You alone* are bypassing a gate that requires ${people}. This is announced in the channel, with your reason.`,
     ),
-    section(`*${line(stepTitle(run, gate.step))}*\n${motionWords(run, gate)}`),
+    section(`*${line(stepTitle(run, gate.step))}*\n${describeRequest(run, gate)}`),
     ...planBlocks(plan),
     field(BLOCKS.reason, "Why is it necessary to act alone?", { multiline: true }),
     field(BLOCKS.phrase, "Type the cluster's name", { hint: "Exactly as shown above." }),

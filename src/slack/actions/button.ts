@@ -6,7 +6,7 @@ import type { RunAnswer } from "../../runs/runner/ports.ts";
 import type { Bot } from "../bot.ts";
 import { gateClosed } from "../draw/gate.ts";
 import { escape } from "../draw/mrkdwn.ts";
-import { nowWords } from "../draw/run-words.ts";
+import { describeRunStatus } from "../draw/run-status.ts";
 import { readTarget, readValue } from "../ids.ts";
 import type { Place } from "../outgoing.ts";
 import type { OpenForm } from "../payloads.ts";
@@ -62,7 +62,9 @@ export async function findChoice(
   if (run?.status === "open" && offers(run, readTarget(what), choice)) return run;
   bot.observer.refused(run === undefined ? "unknown_action" : "stale");
   if (run === undefined) return "This run can no longer be found.";
-  return run.status === "open" ? `The run moved on. ${nowWords(run)}` : `The run ended: ${nowWords(run)}`;
+  return run.status === "open"
+    ? `The run moved on. ${describeRunStatus(run)}`
+    : `The run ended: ${describeRunStatus(run)}`;
 }
 
 /** A value without a step applies to the run's current step. */

@@ -8,7 +8,7 @@ import type { RunRequest } from "../../runs/runner/ports.ts";
 import type { Bot } from "../bot.ts";
 import { section, type Block } from "../draw/content.ts";
 import { line } from "../draw/mrkdwn.ts";
-import { nowWords, stepTitle } from "../draw/run-words.ts";
+import { describeRunStatus, stepTitle } from "../draw/run-status.ts";
 import { ACTIONS, BLOCKS } from "../ids.ts";
 import type { OpenedView, Place } from "../outgoing.ts";
 import { inputValue, type SubmitBody } from "../payloads.ts";
@@ -81,7 +81,7 @@ export function noticeModal(title: string, blocks: readonly Block[]): types.Moda
 
 export function modal(
   callbackId: string,
-  words: { readonly title: string; readonly submit: string },
+  labels: { readonly title: string; readonly submit: string },
   metadata: FormMetadata,
   blocks: readonly Block[],
 ): types.ModalView {
@@ -89,8 +89,8 @@ export function modal(
     type: "modal",
     callback_id: callbackId,
     private_metadata: JSON.stringify(withoutEmpty(metadata)),
-    title: { type: "plain_text", text: words.title },
-    submit: { type: "plain_text", text: words.submit },
+    title: { type: "plain_text", text: labels.title },
+    submit: { type: "plain_text", text: labels.submit },
     close: { type: "plain_text", text: "Cancel" },
     blocks: [...blocks],
   };
@@ -224,7 +224,7 @@ export function reasonModal({
 }: ReasonQuestion): types.ModalView {
   const step = "step" in run.phase ? `*${line(stepTitle(run, run.phase.step))}*\n` : "";
   return modal(callbackId, { title, submit: title }, { ...NO_METADATA, runId: run.id, what, ...metadataOf(place) }, [
-    section(`${line(run.runbook.title)} on ${line(run.cluster)}\n${step}${nowWords(run)}`),
+    section(`${line(run.runbook.title)} on ${line(run.cluster)}\n${step}${describeRunStatus(run)}`),
     ...(consequence === undefined ? [] : [section(line(consequence, 1000))]),
     field(BLOCKS.reason, ask, {
       multiline: true,

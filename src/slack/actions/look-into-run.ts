@@ -3,11 +3,11 @@ import { covers, type Role } from "../../people/access/person.ts";
 import type { AnyRun } from "../../runs/screen/remarks.ts";
 import { helpOf } from "../../runs/screen/request.ts";
 import type { Bot } from "../bot.ts";
-import { clusterWords } from "../draw/cluster-words.ts";
+import { describeCluster } from "../draw/cluster-status.ts";
 import { context, section } from "../draw/content.ts";
-import { demandWords, isAsked, planBlocks } from "../draw/gate.ts";
+import { describeRequirement, isAsked, planBlocks } from "../draw/gate.ts";
 import { bold, code, cut, line, link, time } from "../draw/mrkdwn.ts";
-import { nowWords, pageOf } from "../draw/run-words.ts";
+import { describeRunStatus, pageOf } from "../draw/run-status.ts";
 import { drawText } from "../draw/runbook-text.ts";
 import { traceBlocks } from "../draw/trace.ts";
 import { BLOCKS, readValue, VIEWS } from "../ids.ts";
@@ -26,11 +26,11 @@ export const showDetails = aboutRun({ title: "Details", role: "viewer", verb: "s
     ...(gate === undefined
       ? []
       : [
-          section(demandWords(gate, run)),
+          section(describeRequirement(gate, run)),
           ...planBlocks(gate.plan),
           context(`plan ${code(gate.planHash.slice(0, 12))}`, `runbook ${code(gate.plan.runbookDigest.slice(0, 12))}`),
         ]),
-    ...(clusterStatus === undefined ? [] : [section(clusterWords(clusterStatus))]),
+    ...(clusterStatus === undefined ? [] : [section(describeCluster(clusterStatus))]),
     ...traceBlocks(run),
     context(
       link(page, "Run on the web"),
@@ -41,14 +41,14 @@ export const showDetails = aboutRun({ title: "Details", role: "viewer", verb: "s
 });
 
 export const showHelp = aboutRun({ title: "Not working?", role: "viewer", verb: "see a run" }, async (bot, run) => {
-  if (run.status !== "open") return `The run ended: ${nowWords(run)}`;
+  if (run.status !== "open") return `The run ended: ${describeRunStatus(run)}`;
   const clusterStatus = await bot.insight.cluster(run.cluster);
   return noticeModal("Not working?", [
-    section(nowWords(run)),
+    section(describeRunStatus(run)),
     ...helpOf(run).map(({ title, text }) => section(`*${title}*\n${drawText(text)}`)),
     ...(clusterStatus === undefined
       ? []
-      : [section([clusterWords(clusterStatus), ...clusterStatus.doNot.map((each) => line(each))].join("\n"))]),
+      : [section([describeCluster(clusterStatus), ...clusterStatus.doNot.map((each) => line(each))].join("\n"))]),
   ]);
 });
 
@@ -61,7 +61,7 @@ export const stopBlocker = aboutRun(
     const metadata = { ...NO_METADATA, runId: other.id, ...metadataOf(place) };
     return modal(VIEWS.abort, { title: "Stop the other run", submit: "Stop it" }, metadata, [
       section(
-        `*${line(other.runbook.title)}*, started ${time(other.startedAt)}; in charge: ${bold(other.assignee.name)}\n${nowWords(other)}`,
+        `*${line(other.runbook.title)}*, started ${time(other.startedAt)}; in charge: ${bold(other.assignee.name)}\n${describeRunStatus(other)}`,
       ),
       section(`Stopping it undoes nothing. *${line(run.runbook.title)}* then continues.`),
       field(BLOCKS.reason, "Why are you stopping it?", {

@@ -6,12 +6,12 @@ import { REOPEN_RUNBOOK } from "../../runs/engine/sealed-outcome.ts";
 import type { AlertGroup } from "../../runs/runner/ports.ts";
 import type { Bot } from "../bot.ts";
 import type { AlertCard } from "../draw/alert-card.ts";
-import { brokenWords } from "../draw/broken-runbooks.ts";
+import { describeBrokenRunbook } from "../draw/broken-runbooks.ts";
 import { refusalOf, type ButtonHandler, type Click } from "./button.ts";
 import { openForm } from "./form.ts";
 import { readChoices, settledInputs, type Choices, type Inputs } from "./inputs.ts";
 import { START_TITLE, startRunModal, type StartRunForm } from "./start-form.ts";
-import { openAlready, openStartForm, startedWords, startRun } from "./start-run.ts";
+import { openAlready, openStartForm, describeStartedRun, startRun } from "./start-run.ts";
 
 /** Starts an alert's runbook with inputs from its labels. Opens the form if any are missing or the alerts disagree. */
 export const openRunbook: ButtonHandler = async (bot, click) => {
@@ -42,7 +42,7 @@ export const openRunbookForm: ButtonHandler = async (bot, click) =>
     const outcome = await start(bot, mine, offer);
     if (typeof outcome === "string") return outcome;
     const cluster = offer.inputs["cluster"];
-    return startedWords(bot, { ...outcome, cluster, how: { dryRun: false, drill: false } });
+    return describeStartedRun(bot, { ...outcome, cluster, how: { dryRun: false, drill: false } });
   });
 
 type Offer = {
@@ -146,5 +146,5 @@ function brokenAnswer(
     broken
       .filter(({ layer }) => answer === undefined || layer !== undefined)
       .find((each) => each.id === undefined || each.alerts.some((name) => names.has(name)));
-  return found === undefined ? undefined : brokenWords(found, () => new Map());
+  return found === undefined ? undefined : describeBrokenRunbook(found, () => new Map());
 }

@@ -7,7 +7,7 @@ import { context, section, type Block } from "../draw/content.ts";
 import { code, escape } from "../draw/mrkdwn.ts";
 import { ACTIONS, BLOCKS, VIEWS } from "../ids.ts";
 import type { Place } from "../outgoing.ts";
-import { choicesForGroup, choicesForWords, type Choices, type Field } from "../silences/choices.ts";
+import { choicesForGroup, choicesForCommand, type Choices, type Field } from "../silences/choices.ts";
 import type { ButtonHandler } from "./button.ts";
 import { optionOf } from "./fields.ts";
 import { field, metadataOf, modal, NO_METADATA, openForm, type FormMetadata } from "./form.ts";
@@ -22,7 +22,7 @@ export function silenceRefusal({ observer }: Pick<Bot, "observer">, actor: Actor
   return whyNot(actor, { verb, role: "responder" });
 }
 
-/** What the form is opened for: a card (`alert:<short id>`), or the words of a command. */
+/** The form's origin: a card (`alert:<short id>`), or the arguments of a command. */
 type Opening = { readonly place: Place; readonly alert?: string; readonly words?: readonly string[] };
 
 /** The button of a card carries its group; that of the list carries `new`. */
@@ -52,7 +52,7 @@ export async function readChoices(
   { alert, inputs }: FormMetadata,
 ): Promise<Choices | string> {
   const { maxMs } = bot.silencer;
-  if (alert === "") return await choicesForWords(bot, Object.values(inputs), maxMs);
+  if (alert === "") return await choicesForCommand(bot, Object.values(inputs), maxMs);
   const group = await bot.alerts.find(alert.slice("alert:".length));
   if (group !== undefined) return choicesForGroup(group, maxMs);
   bot.observer.refused("unknown_action");
@@ -77,7 +77,7 @@ function silenceModal(choices: Choices, metadata: FormMetadata, maxMs: number): 
   ]);
 }
 
-function select(blockId: string, label: string, { options, first }: Field<{ readonly words: string }>): Block {
+function select(blockId: string, label: string, { options, first }: Field<{ readonly label: string }>): Block {
   return {
     type: "input",
     block_id: blockId,
@@ -85,8 +85,8 @@ function select(blockId: string, label: string, { options, first }: Field<{ read
     element: {
       type: "static_select",
       action_id: ACTIONS.input,
-      options: options.map(({ words }) => optionOf(words)),
-      ...(first === undefined ? {} : { initial_option: optionOf(first.words) }),
+      options: options.map(({ label: words }) => optionOf(words)),
+      ...(first === undefined ? {} : { initial_option: optionOf(first.label) }),
     },
   };
 }

@@ -5,7 +5,7 @@ import { silenceStart } from "../../lib/silence-start.ts";
 import { claim } from "../admission.ts";
 import type { Bot } from "../bot.ts";
 import { escape, time } from "../draw/mrkdwn.ts";
-import { matcherWords, untilWords } from "../draw/silences.ts";
+import { formatMatchers, describeExpiry } from "../draw/silences.ts";
 import { BLOCKS } from "../ids.ts";
 import { inputValue, type SubmitBody } from "../payloads.ts";
 import type { Choices, Field } from "../silences/choices.ts";
@@ -37,8 +37,8 @@ function readForm(
   body: SubmitBody,
   choices: Choices,
 ): Omit<Request, "createdBy"> | Extract<Outcome, { errors: object }> {
-  const chosen = <T extends { readonly words: string }>(blockId: string, { options }: Field<T>): T | undefined =>
-    options.find(({ words }) => optionOf(words).value === inputValue(body, blockId));
+  const chosen = <T extends { readonly label: string }>(blockId: string, { options }: Field<T>): T | undefined =>
+    options.find(({ label }) => optionOf(label).value === inputValue(body, blockId));
   const alert = chosen(BLOCKS.silenceAlert, choices.alert);
   if (alert === undefined) return { errors: { [BLOCKS.silenceAlert]: CHANGED } };
   const place = chosen(BLOCKS.silencePlace, choices.place);
@@ -64,7 +64,7 @@ async function makeSilence(bot: Bot & SilencingBot, request: Request, formId: st
   const existing = before.find(isEnough);
   if (existing !== undefined)
     return {
-      say: `${matcherWords(existing)} is already silenced ${untilWords(existing)}, so no second silence was made.`,
+      say: `${formatMatchers(existing)} is already silenced ${describeExpiry(existing)}, so no second silence was made.`,
     };
   // The form closes from here on, so its second submission is a double click, perhaps on another replica.
   if (!(await claim(bot, [`silence:${formId}`]))) return CLOSED;
@@ -82,7 +82,7 @@ async function makeSilence(bot: Bot & SilencingBot, request: Request, formId: st
   const silence = found ?? { ...wanted, id, state: "active", startsAt: now, endsAt };
   logger.info("made a silence", { silence: silence.id, by: wanted.createdBy });
   await show(bot, { silence }, after);
-  return { say: `Silenced ${matcherWords(silence)} until ${time(silence.endsAt)}.` };
+  return { say: `Silenced ${formatMatchers(silence)} until ${time(silence.endsAt)}.` };
 }
 
 function isSame(left: readonly Matcher[], right: readonly Matcher[]): boolean {
@@ -122,7 +122,7 @@ async function expireSilence(bot: Bot & SilencingBot, id: string, removedBy: str
     return `The silence may still hold; \`/vault silence\` shows it if so. The cause: ${escape(why ?? "Alertmanager still lists it")}`;
   bot.logger.info("removed a silence", { silence: id, by: removedBy });
   await show(bot, { silence, removedBy }, after);
-  return `Removed the silence of ${matcherWords(silence)}.`;
+  return `Removed the silence of ${formatMatchers(silence)}.`;
 }
 
 /** A string says why Alertmanager gave no list. */

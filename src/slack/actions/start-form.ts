@@ -60,7 +60,7 @@ export function startRunModal(form: StartRunForm): types.ModalView {
   return modal(VIEWS.startRun, { title: START_TITLE, submit: "Start" }, metadata, [
     ...introBlocks(runbook, inputs),
     ...(form.warning === undefined ? [] : [section(`:warning: ${form.warning}`)]),
-    ...[...(choices ?? [])].map(([name, choice]) => choiceWords(name, choice)),
+    ...[...(choices ?? [])].map(([name, choice]) => renderChoice(name, choice)),
     ...fields(runbook, { inputs, filled, clusters, choices }),
     howBlock(form.how),
     context("Checks run automatically. Any step that changes something asks for approval first."),
@@ -98,7 +98,7 @@ function introBlocks(runbook: Runbook, inputs: Inputs): readonly Block[] {
   return [section(lines.join("\n")), ...(given.length === 0 ? [] : [section(given.join(" · "))])];
 }
 
-function choiceWords(name: string, { withoutRun, withRun }: Choice): Block {
+function renderChoice(name: string, { withoutRun, withRun }: Choice): Block {
   const all = [
     ...withoutRun.map((value) => code(value, 60)),
     ...withRun.map((value) => `${code(value, 60)} (has a run)`),

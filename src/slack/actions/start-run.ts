@@ -8,7 +8,7 @@ import type { LoadedRun, RunAnswer, StartRequest } from "../../runs/runner/ports
 import type { VaultCluster } from "../../vault/cluster.ts";
 import type { Bot } from "../bot.ts";
 import { currentFixes } from "../current-fixes.ts";
-import { missingWords } from "../draw/broken-runbooks.ts";
+import { describeMissingRunbook } from "../draw/broken-runbooks.ts";
 import { section } from "../draw/content.ts";
 import { code, escape, link } from "../draw/mrkdwn.ts";
 import { pageOf } from "../draw/run-card.ts";
@@ -36,7 +36,7 @@ export const pickRunbook: ButtonHandler = async (bot, { value, triggerId, slackI
   const { id, inputs: filled, how } = readPrefill(value);
   const found = bot.catalog().get(id);
   if (found === undefined) {
-    const why = missingWords(id, bot.files);
+    const why = describeMissingRunbook(id, bot.files);
     if (why !== undefined) return why;
     return `The runbook ${code(id, 80)} is gone. \`/vault runbook\` lists what can be started.`;
   }
@@ -126,7 +126,9 @@ export const submitStartRun: ModalHandler = async (bot, { actor, body, metadata 
   });
   if ("already" in outcome) return { say: outcome.already };
   if (!outcome.ok) return wrong(placeOfRefusal(outcome, asked, at), outcome.why);
-  return { say: startedWords(bot, { runId: outcome.runId, cluster: chosenClusters(found.runbook, inputs)[0], how }) };
+  return {
+    say: describeStartedRun(bot, { runId: outcome.runId, cluster: chosenClusters(found.runbook, inputs)[0], how }),
+  };
 };
 
 const CHANGED =
@@ -231,7 +233,7 @@ type StartedRun = {
   readonly how: { readonly dryRun: boolean; readonly drill: boolean };
 };
 
-export function startedWords({ channelOf }: Pick<Bot, "channelOf">, { runId, cluster, how }: StartedRun): string {
+export function describeStartedRun({ channelOf }: Pick<Bot, "channelOf">, { runId, cluster, how }: StartedRun): string {
   const what = how.dryRun ? "dry run" : how.drill ? "drill" : "run";
   return `Started ${what} ${code(runId)}: its card is in <#${channelOf(cluster)}>.`;
 }

@@ -53,8 +53,8 @@ function backupLine(facts: BackupFacts, now: Timestamp): string {
   const { cluster, name, newest, maxAgeMs, state, why, verified, broken, ignored, report, at } = facts;
   const sign = state === "fresh" && isTroubled(facts) ? FRESH_BUT_TROUBLED : SIGNS[state];
   const what = `${sign}  ${code(cluster, 80)} ${code(name, 80)}`;
-  const size = newest?.bytes === undefined ? "only reported, no file was seen" : sizeWords(newest.bytes);
-  const found = newest === undefined ? "" : `: ${ageWords(now - newest.at)} (${time(newest.at)}), ${size}`;
+  const size = newest?.bytes === undefined ? "only reported, no file was seen" : formatSize(newest.bytes);
+  const found = newest === undefined ? "" : `: ${formatAge(now - newest.at)} (${time(newest.at)}), ${size}`;
   const limit = maxAgeMs === undefined || state === "fresh" ? "" : `; at most ${formatDuration(maxAgeMs)} is allowed`;
   const looked = at === undefined ? "" : `; checked ${formatDuration(now - at)} ago`;
   const notes = [why, verified, broken?.text, report?.trouble ?? ignored].map((note) => note && `; ${line(note, 400)}`);
@@ -65,11 +65,11 @@ function drillLine({ drill }: BackupFacts): string {
   return drill === undefined ? "" : `\n${drill.isTrouble ? ":warning:" : "↳"} ${line(drill.text, 400)}`;
 }
 
-function ageWords(ageMs: number): string {
+function formatAge(ageMs: number): string {
   return ageMs < 0 ? `dated ${formatDuration(-ageMs)} in the future` : `${formatDuration(ageMs)} old`;
 }
 
-function sizeWords(bytes: number): string {
+function formatSize(bytes: number): string {
   const units = ["B", "kB", "MB", "GB", "TB"];
   const power = bytes < 1000 ? 0 : Math.min(units.length - 1, Math.floor(Math.log10(bytes) / 3));
   const value = bytes / 1000 ** power;

@@ -9,7 +9,7 @@ import type { Bot } from "../bot.ts";
 import { currentFixes, type Fix } from "../current-fixes.ts";
 import { alertCardText } from "../draw/alert-card.ts";
 import { brokenRunbooks } from "../draw/broken-runbooks.ts";
-import { problemLine } from "../draw/cluster-words.ts";
+import { problemLine } from "../draw/cluster-status.ts";
 import { context, say, section, type Block, type Content } from "../draw/content.ts";
 import { bold, code, line } from "../draw/mrkdwn.ts";
 import { startRow } from "../draw/start-button.ts";

@@ -2,7 +2,7 @@ import type { LoadedRun } from "../../runs/runner/ports.ts";
 import { say, section, type Block, type Content } from "../draw/content.ts";
 import { bold, code, cutMarkup, line, link, time } from "../draw/mrkdwn.ts";
 import { pageOf } from "../draw/run-card.ts";
-import { markWords, nowWords } from "../draw/run-words.ts";
+import { formatModePrefix, describeRunStatus } from "../draw/run-status.ts";
 import { clustersNamed, fitLines, webPage, type Subcommand } from "./subcommand.ts";
 
 const OPEN = 20;
@@ -53,7 +53,7 @@ function part(title: string, lines: readonly string[], budget: number, page: str
 
 function runLine({ run }: LoadedRun, externalUrl: string): string {
   const name = link(pageOf(run, externalUrl), run.id) ?? code(run.id);
-  const what = `${name} ${bold(`${markWords(run)}${run.runbook.title}`)} on ${code(run.cluster, 80)}`;
-  const now = cutMarkup(nowWords(run).replaceAll("\n", "; "), NOW);
+  const what = `${name} ${bold(`${formatModePrefix(run)}${run.runbook.title}`)} on ${code(run.cluster, 80)}`;
+  const now = cutMarkup(describeRunStatus(run).replaceAll("\n", "; "), NOW);
   return `${what}, ${line(run.startedBy.name, 80)} ${time(run.startedAt)}\n${now}`;
 }

@@ -57,7 +57,7 @@ export async function answerSlash(bot: Bot, text: string, asker: SlashAsker): Pr
     return say(secretRefusal(secret));
   }
   const [typedName = "help", ...rest] = all;
-  const guessed = runbookWords(bot, typedName, rest);
+  const guessed = runbookArguments(bot, typedName, rest);
   const found = guessed === undefined ? find(typedName) : guessedRunbook;
   const words = guessed ?? rest;
   if (found === undefined) return unknownSubcommand(typedName, await asker.identify());
@@ -88,8 +88,8 @@ function find(typedName: string): Subcommand | undefined {
   return name !== undefined && Object.hasOwn(SUBCOMMANDS, name) ? SUBCOMMANDS[name] : undefined;
 }
 
-/** The words that ask for a runbook in `seal prod`, `runbok upgrade`, `run sealed-node` or `lease explosion`. */
-function runbookWords(bot: Bot, name: string, rest: readonly string[]): readonly string[] | undefined {
+/** The arguments that request a runbook in `seal prod`, `runbok upgrade`, `run sealed-node` or `lease explosion`. */
+function runbookArguments(bot: Bot, name: string, rest: readonly string[]): readonly string[] | undefined {
   const found = find(name);
   const all = [name, ...rest];
   if (found === run) return isRunbook(bot, rest) ? rest : undefined;
@@ -98,7 +98,7 @@ function runbookWords(bot: Bot, name: string, rest: readonly string[]): readonly
     const isPhrase = request.kind === "one" && request.mistakes.length === 0;
     return isPhrase && request.searched.some((word) => word !== name) ? all : undefined;
   }
-  return found === undefined ? wordsWithoutSubcommand(bot, name, rest) : undefined;
+  return found === undefined ? argumentsWithoutSubcommand(bot, name, rest) : undefined;
 }
 
 /** The id of a run may contain that of its runbook, but also has a number or a prefix. */
@@ -108,7 +108,7 @@ function isRunbook(bot: Bot, words: readonly string[]): boolean {
   return requestOf(bot, words).kind === "one";
 }
 
-function wordsWithoutSubcommand(bot: Bot, name: string, rest: readonly string[]): readonly string[] | undefined {
+function argumentsWithoutSubcommand(bot: Bot, name: string, rest: readonly string[]): readonly string[] | undefined {
   const lower = name.toLowerCase();
   if (isTypo(lower, "runbook") || ["start", "playbook", "rb"].includes(lower)) return rest;
   if (Object.keys(SUBCOMMANDS).some((known) => isTypo(lower, known))) return undefined;

@@ -12,7 +12,7 @@ import { requestBlocks } from "../draw/questions.ts";
 import { choiceButtons, detailsButton, reopenButtons } from "../draw/run-buttons.ts";
 import { pageOf } from "../draw/run-card.ts";
 import { NO_APPROVERS } from "../draw/run-context.ts";
-import { markWords, nowWords, type AnyRun } from "../draw/run-words.ts";
+import { formatModePrefix, describeRunStatus, type AnyRun } from "../draw/run-status.ts";
 import { couldApprove } from "../home/home-state.ts";
 import { ACTIONS, KEYS, writeValue } from "../ids.ts";
 import { runs } from "./list-runs.ts";
@@ -52,7 +52,7 @@ async function unknownRun({ runs: service }: Bot, id: string): Promise<Content> 
 }
 
 async function draw(bot: Bot, found: AnyRun, actor: Actor): Promise<Content> {
-  const title = `${bold(`${markWords(found)}${found.runbook.title}`)} on ${code(found.cluster, 80)}`;
+  const title = `${bold(`${formatModePrefix(found)}${found.runbook.title}`)} on ${code(found.cluster, 80)}`;
   const page = link(pageOf(found, bot.externalUrl), "Run on the web");
   const gate = await gateBlocks(bot, found, actor);
   const row = found.status === "open" ? runButtons(found, actor) : reopenButtons(found);
@@ -60,7 +60,7 @@ async function draw(bot: Bot, found: AnyRun, actor: Actor): Promise<Content> {
   return {
     text: `Run ${code(found.id, 80)}`,
     blocks: [
-      section(`${title}\n${nowWords(found)}`),
+      section(`${title}\n${describeRunStatus(found)}`),
       ...remarkBlocks(found, latestRemarks(found).slice(-LAST_REMARKS)),
       ...gate,
       ...(found.status === "open" ? requestBlocks(found) : []),
@@ -98,7 +98,7 @@ async function gateAddress(bot: Bot, runId: string, { gate }: GateRecord): Promi
 
 type Asker = { readonly actor: Actor; readonly now: Timestamp };
 
-/** The buttons that the person can probably use; the run service has the last word. */
+/** The buttons that the person can probably use; the run service makes the final decision. */
 function runButtons(run: OpenRun, actor: Actor): readonly Button[] {
   const row = viewRun(run)
     .choices.filter((choice) => covers(actor.role, roleFor(choice, run)))

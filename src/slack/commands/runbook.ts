@@ -1,13 +1,13 @@
 import type { Actor } from "../../people/access/person.ts";
 import { missingInputs, withDefaults } from "../../runbook/request/defaults.ts";
-import { mistakeWords } from "../../runbook/request/mistake-words.ts";
+import { describeMistake } from "../../runbook/request/describe-mistake.ts";
 import type { Mistake } from "../../runbook/request/read-inputs.ts";
 import { readRequest, type Candidate, type RunbookRequest } from "../../runbook/request/read-request.ts";
 import type { Runbook } from "../../runbook/schema.ts";
 import { type StartRunForm, chosenClusters, type StartHow } from "../actions/start-form.ts";
-import { startedWords } from "../actions/start-run.ts";
+import { describeStartedRun } from "../actions/start-run.ts";
 import type { Bot } from "../bot.ts";
-import { missingWords } from "../draw/broken-runbooks.ts";
+import { describeMissingRunbook } from "../draw/broken-runbooks.ts";
 import { section, say, type Content } from "../draw/content.ts";
 import { bold, escape } from "../draw/mrkdwn.ts";
 import { startRow } from "../draw/start-button.ts";
@@ -71,7 +71,7 @@ export function requestOf(bot: Bot, words: readonly string[]): RunbookRequest<Ru
   );
 }
 
-/** Decides what the words ask for, without any I/O. */
+/** Interprets the arguments, without any I/O. */
 function planRunbook(bot: Bot, words: readonly string[], mayStart: boolean): RunbookPlan {
   const flags = words.filter(isFlag).map((flag) => flag.toLowerCase());
   const how = { dryRun: flags.includes("--dry-run"), drill: flags.includes("--drill") };
@@ -80,7 +80,7 @@ function planRunbook(bot: Bot, words: readonly string[], mayStart: boolean): Run
   const [first, second] = words.filter((word) => !isFlag(word)).map((word) => word.toLowerCase());
   if (first !== undefined && !bot.catalog().has(first)) {
     if (LIST.test(first) && second === undefined) return { kind: "all", how };
-    const text = missingWords(first, bot.files);
+    const text = describeMissingRunbook(first, bot.files);
     if (text !== undefined) return { kind: "refusal", how, text };
   }
   const found = requestOf(bot, words);
@@ -105,7 +105,7 @@ function planOne({ clusters }: Bot, found: RunbookRequest<Runbook> & { kind: "on
 }
 
 function explain(mistake: Mistake): string {
-  return mistakeWords(mistake, { quote: shown, escape });
+  return describeMistake(mistake, { quote: shown, escape });
 }
 
 /** Guessed values stay in their fields, where they can be changed. */
@@ -146,5 +146,5 @@ async function startNow(
     ...(how.drill && { drill: true }),
   });
   if (!answer.ok) return say(escape(answer.why));
-  return say(startedWords(bot, { runId: answer.runId, cluster: chosenClusters(found, inputs)[0], how }));
+  return say(describeStartedRun(bot, { runId: answer.runId, cluster: chosenClusters(found, inputs)[0], how }));
 }

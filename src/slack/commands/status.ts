@@ -3,7 +3,7 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import type { Bot } from "../bot.ts";
 import { fixFor, type Fix } from "../current-fixes.ts";
-import { clusterState, firingLines, isServing, problemLine, upgradeLines } from "../draw/cluster-words.ts";
+import { clusterState, firingLines, isServing, problemLine, upgradeLines } from "../draw/cluster-status.ts";
 import { type Block, context, type Content } from "../draw/content.ts";
 import { bold, code, line } from "../draw/mrkdwn.ts";
 import { startRow } from "../draw/start-button.ts";

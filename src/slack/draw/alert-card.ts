@@ -17,7 +17,7 @@ import {
 } from "./content.ts";
 import { bold, code, line, link, time } from "./mrkdwn.ts";
 import { pageOf } from "./run-card.ts";
-import { nowWords, type AnyRun } from "./run-words.ts";
+import { describeRunStatus, type AnyRun } from "./run-status.ts";
 import { mutingBlocks } from "./silences.ts";
 
 const SHOWN_NODES = 6;
@@ -75,7 +75,7 @@ export function alertCard(card: AlertCard): Content {
   const blocks: readonly Block[] = [
     header(alertNames(group)),
     ...notices.slice(0, SHOWN_ALERTS).map((text) => section(`:mega: *${line(text, SUMMARY)}*`)),
-    section(`${stateWords(group, state, muting)}\n${where(group)}`),
+    section(`${describeState(group, state, muting)}\n${where(group)}`),
     ...nodeBlocks(group, muting),
     ...descriptions(card).map(section),
     ...mutingBlocks(muting),
@@ -83,7 +83,7 @@ export function alertCard(card: AlertCard): Content {
     ...card.runs.slice(0, SHOWN_RUNS).map((run) => runLine(run, card.externalUrl)),
     context(
       isUnattended(card, muting) ? ":zzz: nobody is on it yet" : undefined,
-      sourceWords(group),
+      describeSource(group),
       ...links(card),
       card.runbook === undefined && card.broken === undefined
         ? "there is no runbook for this alert; see `/vault runbook`"
@@ -96,7 +96,7 @@ export function alertCard(card: AlertCard): Content {
   return { text: alertCardText(group, state), blocks };
 }
 
-function sourceWords({ alerts }: Incident): string | undefined {
+function describeSource({ alerts }: Incident): string | undefined {
   if (alerts.every(({ own }) => own === undefined)) return undefined;
   return `reported by sealwatch${alerts.some(({ own }) => own?.isJoined === true) ? " and Alertmanager" : ""}`;
 }
@@ -152,7 +152,7 @@ export function alertNames({ alerts }: Incident): string {
   return found.length === 0 ? "Alert" : found.join(", ");
 }
 
-function stateWords(group: Incident, state: State, { unknown }: Muting): string {
+function describeState(group: Incident, state: State, { unknown }: Muting): string {
   const { alerts, startsAt, receivedAt } = group;
   const firing = firingOf(alerts);
   if (state === "Silenced" || state === "May still fire") {
@@ -194,13 +194,13 @@ const WHERE: readonly (readonly [label: string, word: string])[] = [
 ];
 
 export function where(group: Incident): string {
-  const parts = WHERE.map(([label, word]) => [word, valuesOf(group, label)] as const).filter(
+  const parts = WHERE.map(([label, noun]) => [noun, valuesOf(group, label)] as const).filter(
     ([, values]) => values.length > 0,
   );
   return parts
-    .map(([word, values]) => {
+    .map(([noun, values]) => {
       const more = values.length > 10 ? ` and ${values.length - 10} more` : "";
-      return `${word} ${values
+      return `${noun} ${values
         .slice(0, 10)
         .map((value) => code(value, 60))
         .join(" ")}${more}`;
@@ -284,7 +284,11 @@ function hostOf(address: string | undefined): string | undefined {
 
 export function runLine(run: AnyRun, externalUrl: string): Block {
   const who = run.status === "open" ? `${bold(run.assignee.name)} is on it` : `by ${bold(run.startedBy.name)}`;
-  return context(`:book: ${line(run.runbook.title)}: ${nowWords(run)}`, who, link(pageOf(run, externalUrl), "web"));
+  return context(
+    `:book: ${line(run.runbook.title)}: ${describeRunStatus(run)}`,
+    who,
+    link(pageOf(run, externalUrl), "web"),
+  );
 }
 
 /** An alert that fired no longer than this, and has no run, gets no reply: only its card changes. */
@@ -297,7 +301,7 @@ export function alertResolved({ group, id, runs, silences }: AlertCard): Wanted 
   if (runs.length === 0 && (lasted <= BRIEF_ALERT_MS || isInfo(group))) return undefined;
   const after = lasted > 0 ? ` after ${formatDuration(lasted)}` : "";
   const open = runs.filter(({ status }) => status === "open");
-  const still = open.map((run) => `\n:book: ${line(run.runbook.title)} is still open: ${nowWords(run)}`);
+  const still = open.map((run) => `\n:book: ${line(run.runbook.title)} is still open: ${describeRunStatus(run)}`);
   const text = `:white_check_mark: *Resolved*${after}: ${line(alertNames(group))}${still.slice(0, 3).join("")}`;
   return { key: KEYS.alertResolved(id, group.startsAt), mode: "once", urgent: true, ...say(text) };
 }

@@ -9,22 +9,22 @@ const SHOWN = 5;
 export function brokenRunbooks(files: RunbookFiles | undefined, catalog: Catalog): readonly Block[] {
   const broken = files?.broken() ?? [];
   if (broken.length === 0) return [];
-  const lines = broken.slice(0, SHOWN).map((each) => `• ${brokenWords(each, catalog)}`);
+  const lines = broken.slice(0, SHOWN).map((each) => `• ${describeBrokenRunbook(each, catalog)}`);
   const more =
     broken.length > SHOWN ? [`_and ${broken.length - SHOWN} more: \`sealwatch doctor\` lists them all_`] : [];
   return [section([":warning: *Broken*", ...lines, ...more].join("\n"))];
 }
 
 /** Explains (mrkdwn) why a runbook is not in the catalog. Undefined if the folder was read and has no such file. */
-export function missingWords(id: string, files: RunbookFiles | undefined): string | undefined {
+export function describeMissingRunbook(id: string, files: RunbookFiles | undefined): string | undefined {
   if (files === undefined) return undefined;
   if (!files.isLoaded()) return "The runbooks are not loaded yet; try again in a moment.";
   const broken = findBroken(id, files);
-  return broken === undefined ? undefined : brokenWords(broken, () => new Map());
+  return broken === undefined ? undefined : describeBrokenRunbook(broken, () => new Map());
 }
 
 /** Says (mrkdwn) whether a broken runbook can be started, and what is wrong with it. */
-export function brokenWords(broken: BrokenRunbook, catalog: Catalog): string {
+export function describeBrokenRunbook(broken: BrokenRunbook, catalog: Catalog): string {
   const { id, file, layer } = broken;
   const why = code(whyBroken(broken), 400);
   if (id === undefined) return `${layer === undefined ? "The" : "Some of your own"} runbooks cannot be read: ${why}`;

@@ -5,7 +5,7 @@ import { isRemark, toneOf, type AnyRun } from "../../runs/screen/remarks.ts";
 import { KEYS } from "../ids.ts";
 import { section, type Block, type Content, type Wanted } from "./content.ts";
 import { line } from "./mrkdwn.ts";
-import { stepSign } from "./run-words.ts";
+import { stepSign } from "./run-status.ts";
 import { runText } from "./runbook-text.ts";
 import { needsOwnMessage } from "./step-message.ts";
 

@@ -7,7 +7,7 @@ import { keptText, type AnyRun } from "../../runs/screen/remarks.ts";
 import type { OpenKind } from "../ids.ts";
 import { context, say, section, type Content } from "./content.ts";
 import { bold, line } from "./mrkdwn.ts";
-import { stepSign } from "./run-words.ts";
+import { stepSign } from "./run-status.ts";
 import { runText } from "./runbook-text.ts";
 
 const LONGEST = 800;
@@ -31,13 +31,13 @@ export function closedMessage(run: AnyRun, kind: OpenKind, step: string): Conten
 
 function endedMessage(run: AnyRun, kind: OpenKind, record: StepRecord | undefined): Content {
   const step = record?.id ?? "";
-  const text = `${outcomeWords(run, record)} · ${line(record?.title ?? "an earlier step")}`;
+  const text = `${describeOutcome(run, record)} · ${line(record?.title ?? "an earlier step")}`;
   const failure = kind === "stuck" ? briefingOf(run, step).failure?.message : undefined;
   const body = kind === "manual" && record !== undefined ? keptText(run, record) : (failure ?? "");
   return { text, blocks: [section(text), ...(body === "" ? [] : [context(runText(run, body, step))])] };
 }
 
-function outcomeWords(run: AnyRun, record: StepRecord | undefined): string {
+function describeOutcome(run: AnyRun, record: StepRecord | undefined): string {
   if (record === undefined || record.startedAt === undefined) return "Withdrawn: the answer was changed";
   const { kind, status, by, text = "", endedAt } = record;
   if (kind === "manual" && status === "done") return by === undefined ? "Ended" : `Done by ${line(by.name, 80)}`;

@@ -6,7 +6,7 @@ import { buttons, context, section, type Wanted } from "./content.ts";
 import { code, line } from "./mrkdwn.ts";
 import { detailsButton, offerButtons } from "./run-buttons.ts";
 import type { RunContext } from "./run-context.ts";
-import { markWords, outcomeSign, took } from "./run-words.ts";
+import { formatModePrefix, outcomeSign, took } from "./run-status.ts";
 import { runLine, runText } from "./runbook-text.ts";
 
 /** How a run ended, and the head of its hash chain to compare with `sealwatch run verify`. */
@@ -18,7 +18,7 @@ export function endMessage(run: FinishedRun, head: string, draw: RunContext, rem
     mode: "once",
     urgent: true,
     broadcast: (run.result === "failed" && !run.dryRun) || run.result === "aborted",
-    text: `${markWords(run)}${line(run.runbook.title)} on ${line(run.cluster, 100)}: ${title}`,
+    text: `${formatModePrefix(run)}${line(run.runbook.title)} on ${line(run.cluster, 100)}: ${title}`,
     blocks: [
       section(`${outcomeSign(run)}: ${runText(run, outcomeOf(run).text)}`),
       ...remarkBlocks(run, remarks),

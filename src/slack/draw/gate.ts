@@ -10,7 +10,7 @@ import { buttons, context, section, type Block, type Button, type Content } from
 import { bold, code, line, mentions, time } from "./mrkdwn.ts";
 import { changeButtons, detailsButton } from "./run-buttons.ts";
 import type { Approvers } from "./run-context.ts";
-import { markWords, stepTitle, type AnyRun } from "./run-words.ts";
+import { formatModePrefix, stepTitle, type AnyRun } from "./run-status.ts";
 import { runText } from "./runbook-text.ts";
 
 type GateMessage = {
@@ -32,7 +32,7 @@ export function gateMessage(message: GateMessage): Content {
   const head = asks
     ? `${mentions(approvers.first)} :lock: *Approval needed:* ${title}`.trim()
     : `${outcomeHead(record)}: ${title}`;
-  const text = `${markWords(run)}${head} on ${line(run.cluster, 100)}`;
+  const text = `${formatModePrefix(run)}${head} on ${line(run.cluster, 100)}`;
   const call = `*Call* ${code(gate.plan.explain.call)}`;
   const { meanwhile } = motionOf(run, gate);
   const aside = meanwhile === undefined ? [] : [section(`*Meanwhile*\n${runText(run, meanwhile, gate.step)}`)];
@@ -41,10 +41,10 @@ export function gateMessage(message: GateMessage): Content {
     return { text, blocks: [section(`${head}\n${call}`), ...outcomeBlocks(run, record), ...(wasPassed ? aside : [])] };
   }
   // If the whole team is too small, a terminal does not help, and a note of the run has the way out.
-  const shortage = standingShortage(run).length > 0 ? undefined : shortageWords(gate, approvers);
+  const shortage = standingShortage(run).length > 0 ? undefined : describeShortage(gate, approvers);
   const terminal = `An approver with a terminal can run ${code(`sealwatch approve ${run.id}`)}.`;
   const blocks: Block[] = [
-    section(`${head}\n${motionWords(run, gate)}`),
+    section(`${head}\n${describeRequest(run, gate)}`),
     ...(shortage === undefined ? [] : [section(`:warning: ${shortage}. ${terminal}`)]),
     section(`${call}\n*Cost* ${line(gate.plan.explain.cost, LONGEST)}`),
     ...differenceBlocks(gate),
@@ -55,7 +55,7 @@ export function gateMessage(message: GateMessage): Content {
 }
 
 /** Who asks and why, and the warnings: that of a drill, and those among the preconditions. */
-export function motionWords(run: AnyRun, gate: Gate): string {
+export function describeRequest(run: AnyRun, gate: Gate): string {
   const { who, why, warnings } = motionOf(run, gate);
   const warned = warnings.slice(0, SHOWN).map((warning) => `\n:warning: ${line(warning, LONGEST)}`);
   return `${bold(who)} asks, on ${code(run.cluster, 100)}: ${line(why)}${warned.join("")}`;
@@ -95,7 +95,7 @@ const LONGEST = 600;
 const SHOWN = 12;
 
 /** Says who must approve, who may not, and what they must type. */
-export function demandWords(gate: Gate, run: AnyRun): string {
+export function describeRequirement(gate: Gate, run: AnyRun): string {
   const people = gate.approvals === 1 ? "One person" : `${gate.approvals} different people`;
   const drivers = driverNames(run)
     .map((name) => line(name, 80))
@@ -106,10 +106,10 @@ export function demandWords(gate: Gate, run: AnyRun): string {
       : "";
   const from = gate.groups.length === 0 ? "" : ` of ${gate.groups.map((group) => line(group, 80)).join(" or ")}`;
   const typed = gate.phrase === undefined ? "" : `, each typing the cluster's name ${code(gate.phrase, 100)}`;
-  return `${people}${from}${notStarter} must approve${typed}.${starterWords(gate, run)}`;
+  return `${people}${from}${notStarter} must approve${typed}.${describeStarterRule(gate, run)}`;
 }
 
-function starterWords({ notTheStarter, approvals, groups }: Gate, { startedBy, origin }: AnyRun): string {
+function describeStarterRule({ notTheStarter, approvals, groups }: Gate, { startedBy, origin }: AnyRun): string {
   if (notTheStarter || origin.surface === "schedule") return "";
   const may = approvals === 1 ? "may approve alone" : "may be one of them";
   return ` ${bold(startedBy.name)} started the run and ${may}${groups.length === 0 ? "" : ", if in that group"}.`;
@@ -118,7 +118,7 @@ function starterWords({ notTheStarter, approvals, groups }: Gate, { startedBy, o
 const BARRED = { deactivated: "is deactivated", bot: "is a bot", stranger: "belongs to another company" } as const;
 
 /** Says why too few approvers can answer in Slack. Undefined if no shortage is known. */
-export function shortageWords({ groups }: Gate, { shortage }: Approvers): string | undefined {
+export function describeShortage({ groups }: Gate, { shortage }: Approvers): string | undefined {
   if (shortage === undefined) return undefined;
   const of = groups.length === 0 ? "who may approve" : `of ${groups.map((group) => line(group, 80)).join(" or ")}`;
   const why = shortage.barred.slice(0, SHOWN).map(({ name, kind }) => `${line(name, 80)} ${BARRED[kind]}`);
@@ -134,7 +134,7 @@ export function planBlocks(plan: Plan): readonly Block[] {
         `*Call* ${code(plan.explain.call)}`,
         ...(typeof node === "string" ? [`*Node* ${code(node, 100)}`] : []),
         `*Cluster* ${code(plan.cluster, 100)} (${where})`,
-        `*Danger* ${dangerWords(plan)}`,
+        `*Danger* ${describeDanger(plan)}`,
         `*Cost* ${line(plan.explain.cost, LONGEST)}`,
         `*Proof of success* ${line(plan.explain.proof, LONGEST)}`,
       ].join("\n"),
@@ -143,7 +143,7 @@ export function planBlocks(plan: Plan): readonly Block[] {
   ];
 }
 
-function dangerWords({ danger, effect }: Plan): string {
+function describeDanger({ danger, effect }: Plan): string {
   const once = effect === "once" ? "; never retried automatically" : "";
   switch (danger) {
     case "reversible":
@@ -178,7 +178,7 @@ export function voteBlocks({ votes, approvals }: Gate): readonly Block[] {
 
 const LONGEST_REASON = 900;
 
-/** The emoji and word for a gate's outcome. */
+/** The emoji and label for a gate's outcome. */
 export function outcomeHead({ outcome }: GateRecord): string {
   switch (outcome) {
     case "agreed":
@@ -221,7 +221,7 @@ const MINUTE_MS = 60_000;
 /** The steps of the countdown. There are few because each costs an edit. */
 const MINUTES = [15, 10, 5, 3, 2] as const;
 
-/** `words` is set once time gets short; `nextAt` is when they change. */
+/** The text is set once time gets short; `nextAt` is when it changes. */
 type Left = { readonly words: string | undefined; readonly nextAt: Timestamp | undefined };
 
 /** A countdown in steps: nothing at first, then less than 15, 10, 5, 3 and 2 minutes, then less than a minute. */

@@ -47,11 +47,11 @@ export function fitMessage(content: Content): { text: string; blocks: Block[] } 
 }
 
 export function fitView(view: types.ModalView): types.ModalView {
-  const words = (["title", "submit", "close"] as const).flatMap((key) => {
+  const labels = (["title", "submit", "close"] as const).flatMap((key) => {
     const held = view[key];
     return held === undefined ? [] : [[key, { ...held, text: cut(filled(held.text), MAX.viewTitle) }] as const];
   });
-  return { ...view, ...(Object.fromEntries(words) as Pick<types.ModalView, "title">), blocks: fitBlocks(view.blocks) };
+  return { ...view, ...(Object.fromEntries(labels) as Pick<types.ModalView, "title">), blocks: fitBlocks(view.blocks) };
 }
 
 export function fitHome(view: types.HomeView): types.HomeView {

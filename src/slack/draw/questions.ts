@@ -10,13 +10,13 @@ import { currentTitle, taskOf } from "../../runs/screen/request.ts";
 import { screenOf } from "../../runs/screen/screen.ts";
 import { ACTIONS, KEYS, writeValue, type OpenKind } from "../ids.ts";
 import { buttons, context, section, type Block, type Content, type Wanted } from "./content.ts";
-import { isAsked, shortageWords } from "./gate.ts";
+import { isAsked, describeShortage } from "./gate.ts";
 import { code, codeBlock, escape, line, mentions, time } from "./mrkdwn.ts";
 import { printedBlocks } from "./printed.ts";
 import type { Question } from "./reminders.ts";
 import { blockerBlocks, changeButtons, choiceButtons, offerButtons } from "./run-buttons.ts";
 import type { RunContext } from "./run-context.ts";
-import { stepTitle } from "./run-words.ts";
+import { stepTitle } from "./run-status.ts";
 import { runText } from "./runbook-text.ts";
 
 /** `question` is set if the message gets a reminder when it is not answered. */
@@ -81,7 +81,7 @@ export function gateQuestions(run: OpenRun, { approversOf }: RunContext): readon
       key: KEYS.gate(run.id, gate.id),
       asks: `*approval needed:* ${line(stepTitle(run, gate.step))}`,
       mention: mentions(approversOf(run, gate).all),
-      shortage: shortageWords(gate, approversOf(run, gate)),
+      shortage: describeShortage(gate, approversOf(run, gate)),
       expiresAt: gate.expiresAt,
     }));
 }
@@ -94,7 +94,7 @@ type QuestionParts = {
   readonly mention: string;
 };
 
-const KIND_WORDS: Readonly<Record<AskingKind, string>> = {
+const KIND_LABELS: Readonly<Record<AskingKind, string>> = {
   manual: "*manual step:*",
   stuck: "*a step failed and needs a decision:*",
   unknown: "*did it happen?*",
@@ -106,7 +106,7 @@ const KIND_WORDS: Readonly<Record<AskingKind, string>> = {
 function asked({ run, kind, which, mention }: QuestionParts, content: Content): Asked {
   const step = stepOf(run.phase);
   const key = KEYS.open(run.id, kind, step, which);
-  const asks = `${KIND_WORDS[kind]} ${line(currentTitle(run))}`;
+  const asks = `${KIND_LABELS[kind]} ${line(currentTitle(run))}`;
   return { message: { key, mode: "open", urgent: true, ...content }, question: { key, asks, mention } };
 }
 

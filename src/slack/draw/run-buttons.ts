@@ -11,7 +11,7 @@ import { ACTIONS, numbered, writeTarget, writeValue } from "../ids.ts";
 import { buttons, section, type Block, type Button } from "./content.ts";
 import { cut, line, link } from "./mrkdwn.ts";
 import type { RunContext } from "./run-context.ts";
-import { pageOf } from "./run-words.ts";
+import { pageOf } from "./run-status.ts";
 
 /** The buttons for one of the run's choices. A gate has its own. */
 export function choiceButtons(run: OpenRun, choice: RunChoice): readonly Button[] {

@@ -7,23 +7,23 @@ import { viewRun } from "../../runs/engine/view.ts";
 import type { AnyRun, Tone } from "../../runs/screen/remarks.ts";
 import { screenOf, type Screen } from "../../runs/screen/screen.ts";
 import { ACTIONS, writeValue } from "../ids.ts";
-import { clusterState } from "./cluster-words.ts";
+import { clusterState } from "./cluster-status.ts";
 import { buttons, context, header, section, type Block, type Button, type Content } from "./content.ts";
-import { isAsked, shortageWords } from "./gate.ts";
+import { isAsked, describeShortage } from "./gate.ts";
 import { MAX } from "./limits.ts";
 import { bold, code, line, link } from "./mrkdwn.ts";
 import { blockerBlocks, changeButtons, choiceButtons, detailsButton, reopenButtons } from "./run-buttons.ts";
 import type { RunContext } from "./run-context.ts";
-import { markWords, nowWords, pageOf, TONE_SIGNS } from "./run-words.ts";
+import { formatModePrefix, describeRunStatus, pageOf, TONE_SIGNS } from "./run-status.ts";
 
 export { pageOf };
 
 /** `remarks` are those that no message carries yet. */
 export function runCard(run: AnyRun, draw: RunContext, remarks: readonly Block[] = []): Content {
   const screen = screenOf(run, draw);
-  const now = run.status === "open" ? [nowWords(run), ...standing(run, draw)].join("\n") : outcomeLine(run);
+  const now = run.status === "open" ? [describeRunStatus(run), ...standing(run, draw)].join("\n") : outcomeLine(run);
   const blocks: readonly Block[] = [
-    header(`${markWords(run)}${run.runbook.title} (${run.cluster})`),
+    header(`${formatModePrefix(run)}${run.runbook.title} (${run.cluster})`),
     ...screen.banners.map((banner) => section(`:warning: ${banner}`)),
     ...situationBlocks(screen),
     ...blockerBlocks(run, draw),
@@ -33,13 +33,13 @@ export function runCard(run: AnyRun, draw: RunContext, remarks: readonly Block[]
     context(screen.checks, ...facts(run), link(pageOf(run, draw.externalUrl), run.id)),
     buttons(...reopenButtons(run), detailsButton(run), ...(run.status === "open" ? cardButtons(run) : [])),
   ];
-  const text = `${markWords(run)}${line(run.runbook.title)} on ${line(run.cluster, 100)}: ${nowWords(run)}`;
+  const text = `${formatModePrefix(run)}${line(run.runbook.title)} on ${line(run.cluster, 100)}: ${describeRunStatus(run)}`;
   return { text, blocks };
 }
 
 /** Whole sentences only, because half an instruction may say the opposite. The last message has all of them. */
 export function outcomeLine(run: FinishedRun): string {
-  return nowWords({ ...run, text: run.text.split(/(?<=[.!?]\*?)\s/u)[0] ?? "" });
+  return describeRunStatus({ ...run, text: run.text.split(/(?<=[.!?]\*?)\s/u)[0] ?? "" });
 }
 
 function situationBlocks({ situation }: Screen): readonly Block[] {
@@ -54,7 +54,7 @@ function standing(run: OpenRun, { now, approversOf }: RunContext): readonly stri
   const { forMs } = runningFor(run, now);
   if (forMs > 0) return [`Running for ${formatDuration(forMs)}`];
   const gate = run.gates.find((record) => isAsked(run, record))?.gate;
-  const shortage = gate && shortageWords(gate, approversOf(run, gate));
+  const shortage = gate && describeShortage(gate, approversOf(run, gate));
   return shortage === undefined ? [] : [`:warning: ${shortage}`];
 }
 

@@ -12,7 +12,7 @@ export type RunContext = Surroundings & {
   /** Whether one person may bypass a gate. */
   readonly breakGlass: boolean;
   readonly steps: "classic" | "plan";
-  readonly waits: WaitWords;
+  readonly waits: ReminderSettings;
 };
 
 /** Who is asked at a gate, as ids of members (`U…`) or user groups (`S…`). */
@@ -34,7 +34,7 @@ export const NO_APPROVERS: Approvers = { first: [], all: [] };
  * When an unanswered question gets its reminder and its escalation, counted from when it was posted. `escalateTo` is
  * the id of a channel, a user group or a member.
  */
-export type WaitWords = {
+export type ReminderSettings = {
   readonly remindAfterMs: number;
   readonly escalateAfterMs: number;
   readonly escalateTo: string | undefined;

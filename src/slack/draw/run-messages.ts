@@ -13,7 +13,7 @@ import { askedNow, gateQuestions } from "./questions.ts";
 import { waitMessages } from "./reminders.ts";
 import { pageOf, runCard, runningFor } from "./run-card.ts";
 import { NO_APPROVERS, type RunContext } from "./run-context.ts";
-import { type AnyRun } from "./run-words.ts";
+import { type AnyRun } from "./run-status.ts";
 import { stepMessage } from "./step-message.ts";
 
 /** All messages of a run: its card, what people were asked or have said, then what it waits for or how it ended. */

@@ -9,25 +9,27 @@ const SHOWN_ON_CARD = 3;
 const REASON = 200;
 
 /** The matchers as `amtool` and Alertmanager's own page write them. */
-export function matcherWords({ matchers }: Pick<Silence, "matchers">): string {
-  const words = matchers.slice(0, SHOWN_MATCHERS).map(({ name, operator, value }) => `${name}${operator}"${value}"`);
-  const more = matchers.length - words.length;
-  return `${words.map((each) => code(each, 120)).join(" ")}${more > 0 ? ` and ${more} more conditions` : ""}`;
+export function formatMatchers({ matchers }: Pick<Silence, "matchers">): string {
+  const formatted = matchers
+    .slice(0, SHOWN_MATCHERS)
+    .map(({ name, operator, value }) => `${name}${operator}"${value}"`);
+  const more = matchers.length - formatted.length;
+  return `${formatted.map((each) => code(each, 120)).join(" ")}${more > 0 ? ` and ${more} more conditions` : ""}`;
 }
 
-export function untilWords(silence: Silence): string {
+export function describeExpiry(silence: Silence): string {
   const from = silence.state === "pending" ? `from ${time(silence.startsAt)} ` : "";
   return `${from}until ${time(silence.endsAt)} by ${bold(readAuthor(silence).name)}`;
 }
 
-function reasonWords({ comment }: Silence): string {
+function formatReason({ comment }: Silence): string {
   return `Reason: ${line(comment, REASON) || "none given"}`;
 }
 
 /** One silence, for a card or a list. */
 export function silenceBlocks(silence: Silence, isRemovable: boolean): readonly Block[] {
   const state = silence.state === "pending" ? "Will be silenced" : "Silenced";
-  const text = `:no_bell: *${state}* ${untilWords(silence)}\n${matcherWords(silence)}\n${reasonWords(silence)}`;
+  const text = `:no_bell: *${state}* ${describeExpiry(silence)}\n${formatMatchers(silence)}\n${formatReason(silence)}`;
   const confirm = {
     title: "Remove the silence?",
     text: "The alerts that it matches will notify again, and may page the person on call.",
@@ -57,7 +59,7 @@ export function mutingBlocks({ silences, endedAt, isUnconfirmed }: Muting): read
 
 /** Tells the channel who made or removed a silence. */
 export function noticeContent({ silence, removedBy }: SilenceNotice): Content {
-  const [author, matchers] = [bold(readAuthor(silence).name), matcherWords(silence)];
+  const [author, matchers] = [bold(readAuthor(silence).name), formatMatchers(silence)];
   if (removedBy !== undefined) {
     const text = `:bell: ${bold(removedBy)} removed the silence of ${matchers}`;
     return {
@@ -67,5 +69,5 @@ export function noticeContent({ silence, removedBy }: SilenceNotice): Content {
   }
   const text = `:no_bell: ${author} silenced ${matchers} until ${time(silence.endsAt)}`;
   const note = "This also silences the pager. `/vault silence` lists and removes silences.";
-  return { text, blocks: [section(`${text}\n${reasonWords(silence)}`), context(note)] };
+  return { text, blocks: [section(`${text}\n${formatReason(silence)}`), context(note)] };
 }

@@ -9,7 +9,7 @@ import { KEYS } from "../ids.ts";
 import { context, section, type Wanted } from "./content.ts";
 import { cutMarkup, line, link } from "./mrkdwn.ts";
 import { fitsMessage, printedBlocks } from "./printed.ts";
-import { stepSign } from "./run-words.ts";
+import { stepSign } from "./run-status.ts";
 import { runText } from "./runbook-text.ts";
 
 /** A longer result is uploaded as a file, because people only skim a message. */

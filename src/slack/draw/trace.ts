@@ -7,7 +7,7 @@ import { keptText, type AnyRun } from "../../runs/screen/remarks.ts";
 import { section, type Block } from "./content.ts";
 import { MAX } from "./limits.ts";
 import { bold, code, escape, line, time } from "./mrkdwn.ts";
-import { nowWords, stepSign } from "./run-words.ts";
+import { describeRunStatus, stepSign } from "./run-status.ts";
 import { runText } from "./runbook-text.ts";
 
 /** Everything behind "Details", as mrkdwn: who started what, then each step, gate, note and attachment in order of time. */
@@ -28,7 +28,7 @@ function traceEntries(run: AnyRun): readonly string[] {
       at,
       text: `${bold(by.name)} attached ${code(name, 200)}, ${code(`sha256:${sha256}`)}`,
     })),
-    ...(run.status === "finished" ? [{ at: run.finishedAt, text: nowWords(run) }] : []),
+    ...(run.status === "finished" ? [{ at: run.finishedAt, text: describeRunStatus(run) }] : []),
   ];
   return entries.toSorted((left, right) => left.at - right.at).map(({ at, text }) => `${time(at, "{time}")} ${text}`);
 }

@@ -9,10 +9,10 @@ import type { Gate } from "../../runs/engine/run.ts";
 import { viewGate, viewRun, type GateView } from "../../runs/engine/view.ts";
 import type { Catalog } from "../bot.ts";
 import { brokenRunbooks } from "../draw/broken-runbooks.ts";
-import { clusterState, firingLines, problemLine, upgradeLines } from "../draw/cluster-words.ts";
+import { clusterState, firingLines, problemLine, upgradeLines } from "../draw/cluster-status.ts";
 import { buttons, context, header, section, type Block } from "../draw/content.ts";
 import { bold, code, line, link, mentions, time } from "../draw/mrkdwn.ts";
-import { markWords, stepTitle } from "../draw/run-words.ts";
+import { formatModePrefix, stepTitle } from "../draw/run-status.ts";
 import { headerLine } from "../draw/runbook-text.ts";
 import { startRow } from "../draw/start-button.ts";
 import { ACTIONS, writeValue } from "../ids.ts";
@@ -93,7 +93,7 @@ function gateBlocks({ run, gateLink }: WaitingRun, gate: Gate): readonly Block[]
   const typed = gate.phrase !== undefined;
   return [
     section(
-      `:lock: ${bold(`${markWords(run)}${stepTitle(run, gate.step)}`)} on ${code(run.cluster)}\n${code(view.call, 300)}`,
+      `:lock: ${bold(`${formatModePrefix(run)}${stepTitle(run, gate.step)}`)} on ${code(run.cluster)}\n${code(view.call, 300)}`,
     ),
     section([...factLines(view), `*Cost* ${line(view.cost, 400)}`, `*Proof* ${line(view.proof, 400)}`].join("\n")),
     context(
@@ -129,8 +129,8 @@ function waitingLines(waiting: readonly WaitingRun[], actor: Actor): readonly st
     .filter(({ run }) => couldMoveOn(actor, run))
     .map(({ run, cardLink }) => {
       const open = link(cardLink, "open");
-      const words = line(viewRun(run).stateText, TEXT);
-      return `:raised_hand: ${bold(run.runbook.title)} on ${code(run.cluster)}: ${words}${open === undefined ? "" : ` · ${open}`}`;
+      const stateText = line(viewRun(run).stateText, TEXT);
+      return `:raised_hand: ${bold(run.runbook.title)} on ${code(run.cluster)}: ${stateText}${open === undefined ? "" : ` · ${open}`}`;
     });
 }
 
@@ -143,7 +143,7 @@ function openLines(
     const page = link(`${externalUrl.replace(/\/$/u, "")}/runs/${encodeURIComponent(id)}`, id) ?? code(id);
     const sign = summary.state === "waiting" ? ":hourglass_flowing_sand:" : ":large_blue_circle:";
     const mark = summary.drill ? "DRILL · " : "";
-    return `${sign} ${page} ${bold(`${mark}${title}`)} on ${code(summary.cluster)}: ${phaseWords(summary.phase)}, ${line(summary.startedBy, 80)} ${time(summary.startedAt)}`;
+    return `${sign} ${page} ${bold(`${mark}${title}`)} on ${code(summary.cluster)}: ${describePhase(summary.phase)}, ${line(summary.startedBy, 80)} ${time(summary.startedAt)}`;
   });
 }
 
@@ -158,7 +158,7 @@ const PHASES: Readonly<Record<string, string>> = {
   held: "held: its alert is resolved",
 };
 
-function phaseWords(phase: string): string {
+function describePhase(phase: string): string {
   return PHASES[phase] ?? "running";
 }
 
@@ -192,27 +192,27 @@ function backupLines(backups: readonly BackupFacts[]): readonly string[] {
   return worstFirst(backups).map((backup) => {
     const { state, cluster, name, report } = backup;
     const sign = SIGNS[state === "fresh" && isTroubled(backup) ? "stale" : state];
-    return `${sign} ${bold(cluster)} ${code(name)} ${report === undefined ? backupWords(backup) : reportWords(backup)}`;
+    return `${sign} ${bold(cluster)} ${code(name)} ${report === undefined ? describeBackup(backup) : describeReport(backup)}`;
   });
 }
 
-function reportWords({ state, newest, maxAgeMs, report }: BackupFacts): string {
+function describeReport({ state, newest, maxAgeMs, report }: BackupFacts): string {
   const trouble = report?.trouble === undefined ? "" : `; ${line(report.trouble, 400)}`;
   if (state === "unknown") return `its last success is not known${trouble}`;
   if (newest === undefined) return `reports no success yet${trouble}`;
-  return `reports a success at ${time(newest.at)}${limitWords(state, maxAgeMs)}${trouble}`;
+  return `reports a success at ${time(newest.at)}${describeAgeLimit(state, maxAgeMs)}${trouble}`;
 }
 
-function limitWords(state: BackupFacts["state"], maxAgeMs: number | undefined): string {
+function describeAgeLimit(state: BackupFacts["state"], maxAgeMs: number | undefined): string {
   return state === "stale" && maxAgeMs !== undefined ? `, older than the allowed ${formatDuration(maxAgeMs)}` : "";
 }
 
-function backupWords({ state, newest, maxAgeMs, why, broken, ignored }: BackupFacts): string {
+function describeBackup({ state, newest, maxAgeMs, why, broken, ignored }: BackupFacts): string {
   if (state === "unknown") return why === undefined ? "not checked yet" : `cannot be read: ${line(why, 200)}`;
   const notes = [broken?.isUnfinished === false ? broken.text : undefined, state === "fresh" ? undefined : ignored];
   const besides = notes.map((note) => note && `; ${line(note, 400)}`).join("");
   if (newest === undefined) return `there is none${besides}`;
-  return `the newest is from ${time(newest.at)}${limitWords(state, maxAgeMs)}${besides}`;
+  return `the newest is from ${time(newest.at)}${describeAgeLimit(state, maxAgeMs)}${besides}`;
 }
 
 function drillLines(drills: readonly DrillFacts[], now: Timestamp): readonly string[] {

@@ -141,13 +141,13 @@ function altText(chart: Chart): string {
     shown.flatMap(({ points }) => points.map(([, value]) => value)),
     chart.unit,
   );
-  const series = shown.map((each) => seriesWords(each, scale));
+  const series = shown.map((each) => describeSeries(each, scale));
   const marks = chart.marks.map(({ at, label }) => `${label} at ${clockTime(at)}`);
   const parts = [...series, ...marks].filter((part) => part !== "");
   return cut(`${chart.title}: ${parts.length === 0 ? "no values" : parts.join("; ")}`, MAX_ALT_TEXT);
 }
 
-function seriesWords({ name, points }: ChartSeries, scale: Scale): string {
+function describeSeries({ name, points }: ChartSeries, scale: Scale): string {
   const numbers = points.filter(([, value]) => Number.isFinite(value));
   const [first, last] = [numbers[0]?.[1], numbers.at(-1)?.[1]];
   if (first === undefined || last === undefined) return `${name} without values`;

@@ -3,7 +3,7 @@ import type { Logger } from "../../lib/logger.ts";
 import { section, type Block } from "../draw/content.ts";
 import { partsAt, type Part } from "../draw/limits.ts";
 import { line } from "../draw/mrkdwn.ts";
-import { TONE_SIGNS } from "../draw/run-words.ts";
+import { TONE_SIGNS } from "../draw/run-status.ts";
 
 type WithBlocks = { readonly blocks: readonly types.AnyBlock[] };
 

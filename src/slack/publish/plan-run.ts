@@ -8,7 +8,7 @@ import { isOutdated } from "../../runs/screen/situation.ts";
 import { carryRemarks, withRemarks } from "../draw/carried-remarks.ts";
 import { closedMessage } from "../draw/closed-request.ts";
 import type { Drawn, Wanted } from "../draw/content.ts";
-import { NO_APPROVERS, type Approvers, type RunContext, type WaitWords } from "../draw/run-context.ts";
+import { NO_APPROVERS, type Approvers, type RunContext, type ReminderSettings } from "../draw/run-context.ts";
 import { runMessages } from "../draw/run-messages.ts";
 import { KEYS, parseOpenKey } from "../ids.ts";
 import type { Insight } from "../insight.ts";
@@ -128,7 +128,7 @@ export type RunDrawing = Pick<RunContext, "externalUrl" | "steps" | "memberOf" |
   /** Whether one person may bypass a gate at this moment; default: no. */
   readonly breakGlass?: () => boolean;
   readonly facts: (cluster: string) => Promise<ClusterStatusView | undefined>;
-  readonly waits: Omit<WaitWords, "postedAt" | "linkOf">;
+  readonly waits: Omit<ReminderSettings, "postedAt" | "linkOf">;
   readonly permalink: (channel: string, ts: string) => Promise<string>;
   readonly clock: Clock;
   readonly logger: Logger;

@@ -6,8 +6,8 @@ import { MOST_OPTIONS, optionOf } from "../actions/fields.ts";
 import type { Bot } from "../bot.ts";
 import { meant, shown } from "../commands/subcommand.ts";
 
-/** An option of the form. Its words say everything that its matchers allow, and no two options have the same words. */
-export type Choice = { readonly words: string; readonly matchers: readonly Matcher[] };
+/** An option of the form. Its label is unique, and names everything that its matchers match. */
+export type Choice = { readonly label: string; readonly matchers: readonly Matcher[] };
 
 /** The options of one field; `first` is preselected. */
 export type Field<T> = { readonly options: readonly T[]; readonly first: T | undefined };
@@ -15,38 +15,38 @@ export type Field<T> = { readonly options: readonly T[]; readonly first: T | und
 export type Choices = {
   readonly alert: Field<Choice>;
   readonly place: Field<Choice>;
-  readonly duration: Field<{ readonly words: string; readonly milliseconds: number }>;
+  readonly duration: Field<{ readonly label: string; readonly milliseconds: number }>;
   /** A typed name of an alert that sealwatch does not know. */
   readonly unseen?: string | undefined;
 };
 
-const EVERY_ALERT: Choice = { words: "Every alert", matchers: [] };
+const EVERY_ALERT: Choice = { label: "Every alert", matchers: [] };
 
 function equals(name: string, value: string): Matcher {
   return { name, operator: "=", value };
 }
 
 function oneAlert(name: string): Choice {
-  return { words: `Only ${name}`, matchers: [equals("alertname", name)] };
+  return { label: `Only ${name}`, matchers: [equals("alertname", name)] };
 }
 
 function wholeCluster(cluster: string): Choice {
-  return { words: `Cluster ${cluster}, with all its nodes`, matchers: [equals("vault_cluster", cluster)] };
+  return { label: `Cluster ${cluster}, with all its nodes`, matchers: [equals("vault_cluster", cluster)] };
 }
 
 function someNodes(cluster: string, nodes: readonly string[]): Choice {
   const pattern = nodes.map((node) => node.replaceAll(/[\\^$.*+?()[\]{}|]/gu, String.raw`\$&`)).join("|");
   const matcher: Matcher =
     nodes.length === 1 ? equals("vault_node", nodes.join("")) : { name: "vault_node", operator: "=~", value: pattern };
-  const words = `${nodes.length === 1 ? "Node" : "Nodes"} ${nodes.join(", ")} of ${cluster}`;
-  return { words, matchers: [equals("vault_cluster", cluster), matcher] };
+  const label = `${nodes.length === 1 ? "Node" : "Nodes"} ${nodes.join(", ")} of ${cluster}`;
+  return { label, matchers: [equals("vault_cluster", cluster), matcher] };
 }
 
 /** An alert without a cluster may have a name that other teams use too, so all its labels must fit. */
 function outsideClusters({ labels }: AlertFact): Choice {
   const others = Object.entries(labels).filter(([name]) => name !== "alertname" && name !== "vault_cluster");
   return {
-    words: ["No cluster", ...others.map(([name, value]) => `${name}=${value}`)].join(", "),
+    label: ["No cluster", ...others.map(([name, value]) => `${name}=${value}`)].join(", "),
     matchers: [equals("vault_cluster", ""), ...others.map(([name, value]) => equals(name, value))],
   };
 }
@@ -79,8 +79,8 @@ function placesOf(cluster: string | undefined, group: AlertGroup): Field<Choice>
   if (group.alerts.some(({ labels }) => alertText(labels, "vault_node") === undefined))
     return { options: [whole, ...each], first: whole };
   const all = someNodes(cluster, nodes);
-  // Words that Slack cannot show in full would hide some of the nodes.
-  const isLegible = nodes.length === 1 || optionOf(all.words).text.text === all.words;
+  // A label that Slack cannot show in full would hide some of the nodes.
+  const isLegible = nodes.length === 1 || optionOf(all.label).text.text === all.label;
   return isLegible ? { options: [all, whole, ...each], first: all } : { options: [whole, ...each], first: undefined };
 }
 
@@ -88,7 +88,7 @@ type Known = { readonly nodes: ReadonlyMap<string, readonly string[]>; readonly 
 type Typed = Partial<Record<"cluster" | "node" | "alert" | "duration", string>>;
 
 /** For `/vault silence [cluster] [node] [alert] [duration]`, in any order. A string (mrkdwn) says what is wrong. */
-export async function choicesForWords(
+export async function choicesForCommand(
   bot: Pick<Bot, "alerts" | "clusters" | "catalog">,
   words: readonly string[],
   maxMs: number,
@@ -155,14 +155,14 @@ const HOUR = 3_600_000;
 const USUAL = [0.25, 0.5, 1, 2, 4, 8, 12, 24, 72, 168].map((hours) => hours * HOUR);
 
 function durations(maxMs: number, typed: number | undefined): Choices["duration"] {
-  const option = (milliseconds: number) => ({ words: formatDuration(milliseconds), milliseconds });
+  const option = (milliseconds: number) => ({ label: formatDuration(milliseconds), milliseconds });
   const first = typed ?? Math.min(HOUR, maxMs);
   const all = [...USUAL.filter((each) => each < maxMs), maxMs, first].toSorted((left, right) => left - right);
   return field(all.map(option), option(first));
 }
 
-function field<T extends { readonly words: string }>(options: readonly T[], first: T | undefined): Field<T> {
-  return { options: [...new Map(options.map((each) => [each.words, each])).values()].slice(0, MOST_OPTIONS), first };
+function field<T extends { readonly label: string }>(options: readonly T[], first: T | undefined): Field<T> {
+  return { options: [...new Map(options.map((each) => [each.label, each])).values()].slice(0, MOST_OPTIONS), first };
 }
 
 function only<T>(all: readonly T[]): T | undefined {

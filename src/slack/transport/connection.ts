@@ -187,7 +187,7 @@ async function attempt({ status, client, logger, connectMs }: Loop): Promise<voi
     }
     cutOff(client);
   } catch (thrown) {
-    error = thrown === undefined ? "the connection closed" : wordOf(sortSlackError(thrown));
+    error = thrown === undefined ? "the connection closed" : describeFailure(sortSlackError(thrown));
   }
   status.fails += 1;
   status.why = error;
@@ -195,7 +195,7 @@ async function attempt({ status, client, logger, connectMs }: Loop): Promise<voi
 }
 
 /** Slack's error codes and our own messages are safe to show; a network error's text may contain anything. */
-function wordOf(failure: SlackFailure): string {
+function describeFailure(failure: SlackFailure): string {
   if (failure.kind === "uncertain" && failure.isOurs === true) return failure.error;
   return failure.kind === "refused" ? `Slack refuses the app token (${failure.error})` : failure.kind;
 }

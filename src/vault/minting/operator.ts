@@ -22,9 +22,9 @@ export function createOperator(config: TokenConfig, dependencies: OperatorDepend
   const { name, operator, operatorToken, token, auth, namespace } = config;
   const { login, ...rest } = dependencies;
   if (operator !== undefined) {
-    const words = unusable(name, "there is no login here", "this part of sealwatch only reads");
+    const explanation = unusable(name, "there is no login here", "this part of sealwatch only reads");
     return login === undefined
-      ? refusing("minted", words)
+      ? refusing("minted", explanation)
       : createMintingOperator({ ...rest, ...login, name, config: operator, namespace });
   }
   if (operatorToken !== undefined)
@@ -157,8 +157,8 @@ class Minting {
       return { transport, login };
     } catch (error) {
       const { message, ...failure } = toFailure(error);
-      const words = `cannot log in with clusters[].operator.auth of ${name} for ${this.#call.action}: ${message}`;
-      throw new FailureError({ ...failure, message: words }, { cause: error });
+      const explanation = `cannot log in with clusters[].operator.auth of ${name} for ${this.#call.action}: ${message}`;
+      throw new FailureError({ ...failure, message: explanation }, { cause: error });
     }
   }
 
@@ -222,10 +222,10 @@ class Minting {
     const { name, config } = this.#options;
     const { message, ...failure } = toFailure(error);
     const rest = revoked === "verified" ? "" : `. As for the login: ${text}`;
-    const words =
+    const explanation =
       `cannot mint a token for ${this.#call.action} on ${name} (token role ${config.tokenRole}, policy ${this.#policy}): ` +
       `${message}${rest}; \`sealwatch policy actions\` prints the role and its policies`;
-    return new FailureError({ ...failure, message: words }, { cause: error });
+    return new FailureError({ ...failure, message: explanation }, { cause: error });
   }
 
   #facts(): LogFacts {

@@ -4,7 +4,7 @@ import type { Frame } from "../../lib/chart/layout.ts";
 import { html, type Html } from "../../lib/html.ts";
 
 /** As wide as a section on a phone. The title is the figure's caption, where it can wrap. */
-const FRAME: Frame = { width: 310, margin: 0, plotHeight: 80, titleHeight: 0, lastWord: "last" };
+const FRAME: Frame = { width: 310, margin: 0, plotHeight: 80, titleHeight: 0, lastValueHeading: "last" };
 
 /** Only the lines and their range, for a tile. */
 export function smallChart(chart: TimedChart): Html | undefined {

@@ -39,7 +39,7 @@ function chartOf(
   return { ...frame, title, unit, stepMs: VITAL_STEP_MS, series: [{ name: title, points: inside }] };
 }
 
-/** The same words as in Slack. */
+/** The same labels as in Slack. */
 const STATES = {
   fresh: ["ok", "fresh"],
   stale: ["bad", "too old"],
@@ -50,9 +50,9 @@ const STATES = {
 function backupRow(backup: BackupFacts, { now, mayRead }: Reader): Html {
   const { name, state, newest, why, verified, broken, drill, report } = backup;
   const isTroubled = report?.trouble !== undefined || broken?.isUnfinished === false;
-  const [tone, word] = state === "fresh" && isTroubled ? ["warn", "fresh so far"] : STATES[state];
+  const [tone, label] = state === "fresh" && isTroubled ? ["warn", "fresh so far"] : STATES[state];
   const notes = [why, verified, broken?.text, report?.trouble].filter((note) => note !== undefined);
-  return html`<li><div class="row"><b>${name}</b><span class="chip ${tone}">${word}</span>${drill?.isTrouble === true && html`<span class="chip warn">drill</span>`}
+  return html`<li><div class="row"><b>${name}</b><span class="chip ${tone}">${label}</span>${drill?.isTrouble === true && html`<span class="chip warn">drill</span>`}
       <span class="grow soft">${newest !== undefined && `newest ${distance(newest.at, now)}`}</span></div>
     ${mayRead && [...notes, ...(drill === undefined ? [] : [drill.text])].map((note) => html`<div class="soft">${inline(note)}</div>`)}</li>`;
 }

@@ -100,7 +100,7 @@ export function stopBlockerForm({ runId, owner }: Blocker, offer: Offer): Html |
   return folded({ runId, key, button: `Stop ${owner}'s run`, hidden: { type: "abort" } }, offer, reason);
 }
 
-/** The choices that have no panel of their own: the button's word, and what the person is asked to write. */
+/** The choices that have no panel of their own: the button's label, and what the person is asked to write. */
 const OTHERS: Readonly<Partial<Record<RunChoice, readonly [button: string, asks?: string]>>> = {
   reject: ["Reject", "Why must this call not be made?"],
   retry: ["Try again"],

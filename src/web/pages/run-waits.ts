@@ -5,7 +5,14 @@ import { formatRunText } from "../../runbook/format-filled.ts";
 import type { Formatted } from "../../runbook/formatting.ts";
 import { whyNotApprove } from "../../runs/engine/decide-vote.ts";
 import type { Asking, Gate, LockHolder, Manual, OpenRun } from "../../runs/engine/run.ts";
-import { answerWords, choiceCommand, viewGate, viewRun, type RunChoice, type RunView } from "../../runs/engine/view.ts";
+import {
+  describeValidAnswers,
+  choiceCommand,
+  viewGate,
+  viewRun,
+  type RunChoice,
+  type RunView,
+} from "../../runs/engine/view.ts";
 import type { Blocker } from "../../runs/screen/blocker.ts";
 import { currentTitle, helpOf, motionOf, taskOf } from "../../runs/screen/request.ts";
 import { nextOf, type Surroundings } from "../../runs/screen/screen.ts";
@@ -84,7 +91,7 @@ function list(sentences: readonly string[]): Html {
 
 function questionPanel(run: OpenRun, { text, answer }: Asking, said: Said, offer: Offer): Html {
   const view = viewRun(run);
-  const hint = view.question?.phrase === undefined && html`<p>Answer with <b>${answerWords(answer)}</b></p>`;
+  const hint = view.question?.phrase === undefined && html`<p>Answer with <b>${describeValidAnswers(answer)}</b></p>`;
   return html`<section class="call"><h2>${inline(currentTitle(run))}</h2>${prose(said(text))}
     ${optionsForm(run, offer) ?? html`${hint}${answerForm(view, answer, offer)}`}
   </section>`;
@@ -122,7 +129,7 @@ function choicePanel(run: OpenRun, offer: Offer): Html {
 function commandList(view: RunView): Html {
   const { gate, choices } = view;
   const commands = choices.map(
-    (choice) => html`<dt>${WORDS[choice]}</dt><dd><pre>${choiceCommand(choice, view)}</pre></dd>`,
+    (choice) => html`<dt>${CHOICE_LABELS[choice]}</dt><dd><pre>${choiceCommand(choice, view)}</pre></dd>`,
   );
   return html`<dl class="commands">${commands}
       ${gate !== undefined && choices.includes("approve") && html`<dt>bypass the gate alone (break-glass, if it is allowed)</dt><dd><pre>${breakGlass(view)}</pre></dd>`}
@@ -130,7 +137,7 @@ function commandList(view: RunView): Html {
       <dt>add a note</dt><dd><pre>sealwatch note ${view.id} 'TEXT'</pre></dd></dl>`;
 }
 
-const WORDS: Readonly<Record<RunChoice, string>> = {
+const CHOICE_LABELS: Readonly<Record<RunChoice, string>> = {
   approve: "approve",
   reject: "reject, with a reason",
   answer: "answer",

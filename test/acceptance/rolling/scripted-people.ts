@@ -13,7 +13,7 @@ export type Pressed = {
   readonly runId: string;
   /** The gate or the step. */
   readonly what: string;
-  /** `done`: the run has it. `told`: a sentence for the person alone. Anything else is a click that was lost, in words. */
+  /** `done`: the run recorded it. `told`: the person got a private message. Anything else describes a lost click. */
   readonly seen: "done" | "told" | (string & {});
 };
 

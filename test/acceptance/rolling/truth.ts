@@ -5,7 +5,7 @@ import type { GateRecord } from "../../../src/runs/engine/run.ts";
 import type { Store } from "../../../src/runs/store/store.ts";
 import { isAsked, outcomeHead } from "../../../src/slack/draw/gate.ts";
 import { outcomeLine } from "../../../src/slack/draw/run-card.ts";
-import { nowWords, type AnyRun } from "../../../src/slack/draw/run-words.ts";
+import { describeRunStatus, type AnyRun } from "../../../src/slack/draw/run-status.ts";
 import { ACTIONS, KEYS, writeValue } from "../../../src/slack/ids.ts";
 import { buttonsOf } from "./scripted-people.ts";
 
@@ -19,7 +19,7 @@ export async function loadRun({ runs }: Store, runId: string): Promise<AnyRun> {
   return run;
 }
 
-/** Says in words what is untrue in Slack about a run; nothing when every message is as the stored state says. */
+/** Describes where a run's Slack messages differ from the stored state; empty if they all match. */
 export function untruthsOf(run: AnyRun, messages: readonly StandInMessage[]): readonly string[] {
   const byKey = ofRun(run, messages);
   return [
@@ -51,12 +51,12 @@ function keysOf({ metadata }: StandInMessage): readonly string[] {
 
 function cardUntruths(run: AnyRun, byKey: ByKey): readonly string[] {
   const [card] = byKey.get(KEYS.runCard(run.id)) ?? [];
-  const words = run.status === "finished" ? outcomeLine(run) : nowWords(run);
-  if (card === undefined) return [`${run.id} has no card: ${words}`];
-  const isShown = saysText(card, words);
+  const statusText = run.status === "finished" ? outcomeLine(run) : describeRunStatus(run);
+  if (card === undefined) return [`${run.id} has no card: ${statusText}`];
+  const isShown = saysText(card, statusText);
   const hasButtons = buttonsOf(card).some(({ action }) => action !== ACTIONS.details);
   return [
-    ...(isShown ? [] : [`the card of ${run.id} does not say "${words}"`]),
+    ...(isShown ? [] : [`the card of ${run.id} does not say "${statusText}"`]),
     ...(run.status === "finished" && hasButtons ? [`the card of ${run.id} has buttons although it ended`] : []),
   ];
 }

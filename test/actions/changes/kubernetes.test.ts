@@ -246,7 +246,7 @@ function worldFor({ name }: Check | Action, given: FakeKubernetes = {}) {
 }
 
 /** All that it says or throws, as text. */
-async function wordsOf(subject: Check | Action, context: ActionContext): Promise<string> {
+async function textOf(subject: Check | Action, context: ActionContext): Promise<string> {
   const input = exampleOf(subject);
   const answers =
     subject.kind === "check"
@@ -266,7 +266,7 @@ describe.each(ALL)("$name", (subject) => {
     const missed = [];
     for (const grant of grantsFor([...Object.values(PERMISSIONS), ...healers], settings)) {
       const { context } = worldFor(subject, { denied: [`${grant.verb} ${grant.resource}`] });
-      if ((await wordsOf(subject, context)).includes(`\`${grant.verb}\` of \`${grant.resource}\``)) missed.push(grant);
+      if ((await textOf(subject, context)).includes(`\`${grant.verb}\` of \`${grant.resource}\``)) missed.push(grant);
     }
     expect(new Set(missed)).toEqual(new Set(grantsFor(subject.kubernetes ?? [], settings)));
   });

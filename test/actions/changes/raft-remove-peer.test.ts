@@ -8,7 +8,7 @@ const INPUT = { node: "vault-2" };
 const LOST: readonly FakeState[] = ["active", "standby", "unreachable"];
 
 describe("the preconditions of vault.raft-remove-peer", () => {
-  it("all hold for a dead voter of three, with the arithmetic in words", async () => {
+  it("all hold for a dead voter of three, and explain the arithmetic", async () => {
     const held = await preconditions(createFakeCluster(LOST));
     expect(held.map(({ name, ok, value }) => ({ name, ok, value }))).toEqual([
       { name: "identity", ok: true, value: "c1a1" },

@@ -159,7 +159,7 @@ describe("the scope of vault.revoke-prefix", () => {
 describe("the leases of vault.revoke-prefix", () => {
   const many = (count: number): string[] => Array.from({ length: count }, (_, at) => `h${at}0123456789abcdef`);
 
-  it("are counted in words, with three samples cut short, and judged by a class that does not move", async () => {
+  it("are shown as a count with three shortened samples, and approved as a stable class", async () => {
     const fact = await prefix.fact(listed(...many(12)), "leases");
     expect(fact).toEqual({
       name: "leases",

@@ -64,7 +64,7 @@ describe("vault.seal-node", () => {
     expect(standby.changes).toEqual([]);
   });
 
-  it("calls the node itself and is believed by the node's own word alone", async () => {
+  it("calls the node itself, and trusts only that node's seal status", async () => {
     const fake = fakeOf("active", "standby", "standby");
     fake.lies = true;
     await sealNode.perform(fake);
@@ -178,7 +178,7 @@ describe("performing vault.seal-cluster", () => {
 });
 
 describe("probing vault.seal-cluster", () => {
-  const words: readonly { name: string; fake: FakeCluster; verdict: string; evidence: string }[] = [
+  const probeCases: readonly { name: string; fake: FakeCluster; verdict: string; evidence: string }[] = [
     {
       name: "every node is sealed",
       fake: fakeOf("sealed", "sealed", "sealed"),
@@ -241,7 +241,7 @@ describe("probing vault.seal-cluster", () => {
     },
   ];
 
-  it.each(words)("gives $verdict when $name", async ({ fake, verdict, evidence }) => {
+  it.each(probeCases)("gives $verdict when $name", async ({ fake, verdict, evidence }) => {
     expect(await sealCluster.probe(fake)).toEqual({ verdict, evidence: expect.stringContaining(evidence) });
   });
 });

@@ -8,7 +8,7 @@ const BEGAN = 1_767_225_600_000;
 const well = (): FakeCluster => createFakeCluster(["active", "standby", "standby"]);
 
 describe("the preconditions of vault.step-down", () => {
-  it("all hold on a healthy cluster, with the arithmetic in words", async () => {
+  it("all hold on a healthy cluster, and explain the arithmetic", async () => {
     expect((await stepDown.facts(well())).map(({ name, ok, value }) => ({ name, ok, value }))).toEqual([
       { name: "identity", ok: true, value: "c1a1" },
       { name: "leader", ok: true, value: "vault-0" },

@@ -46,7 +46,7 @@ describe("vault.host", () => {
     expect(answer["odd_names"]).toEqual(odd.length === 0 ? [] : ["vault-0"]);
   });
 
-  it("says it in words, with the fullest file system", async () => {
+  it("describes the load, with the fullest file system", async () => {
     const { words } = await read({ busy: 3, iowait: 1, disk: 71.26 });
     expect(words).toEqual(["vault-0: disk 71.3 % of /vault, memory 50 %, CPU 30 %, waiting for the disk 10 %"]);
   });

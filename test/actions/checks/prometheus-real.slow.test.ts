@@ -121,7 +121,7 @@ describeWith(["prometheus"], "the checks of Prometheus on a real one", () => {
   it.each([
     { name: "what is no PromQL", input: { query: "up{" }, words: "parse error" },
     { name: "a function that does not exist", input: { query: "average(up)" }, words: "unknown function" },
-  ])("say in Prometheus' own words that it refuses $name", async ({ input, words }) => {
+  ])("quote Prometheus' error when it refuses $name", async ({ input, words }) => {
     expect(await ask(prometheusQuery, input)).toMatchObject({
       reason: "refused",
       message: expect.stringContaining(words),

@@ -7,7 +7,7 @@ import { createFakeCluster, type FakeState } from "../fake-cluster.ts";
 const peer = (id: string, address: string) => ({ id, address, non_voter: false });
 
 describe("vault.survivors", () => {
-  it("writes peers.json of whoever holds data, by the word of any node that tells its members", async () => {
+  it("writes peers.json for the nodes that hold data, from the member list of any node", async () => {
     const fake = createFakeCluster(["sealed", "standby", "uninitialized", "uninitialized", "removed"]);
     const answer = await survivors.read(contextOf(fake), {});
     expect(answer).toMatchObject({

@@ -10,7 +10,7 @@ import { approve, begin, giveUp } from "../../support/slack-hands.ts";
 import { playScenes } from "./play-scenes.ts";
 import type { Scene, Setup, Stage } from "./scene.ts";
 
-const WORDS = { title: "A scene", meaning: "m", impact: "i", verify: "v", escalate: "e", rollback: "r" };
+const RUNBOOK_TEXTS = { title: "A scene", meaning: "m", impact: "i", verify: "v", escalate: "e", rollback: "r" };
 const RUNBOOKS = {
   rotate: { steps: [{ id: "rotate", do: "vault.rotate-keyring", with: { term: 1 } }] },
   hang: { steps: [{ id: "hang", do: "hanging-script" }] },
@@ -33,7 +33,7 @@ const SETUP: Setup = {
     mkdirSync(folder);
     for (const [id, runbook] of Object.entries(RUNBOOKS)) {
       const inputs = { cluster: { type: "cluster" } };
-      writeFileSync(join(folder, `${id}.yaml`), stringify({ id, ...WORDS, inputs, ...runbook }));
+      writeFileSync(join(folder, `${id}.yaml`), stringify({ id, ...RUNBOOK_TEXTS, inputs, ...runbook }));
     }
     return { runbooks: { directories: [folder] }, calls: [HANGING_SCRIPT] };
   },

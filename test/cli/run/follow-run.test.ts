@@ -182,7 +182,7 @@ describe("followRun", () => {
     expect(world.requests.map(({ type }) => type)).toEqual(["retry"]);
   });
 
-  it("asks again without a word after an empty line", async () => {
+  it("asks again without a message after an empty line", async () => {
     const world = follow([start, denied], answering("", "retry"), [start, denied, aborted]);
     await world.code;
     expect(world.err).toEqual([]);

@@ -131,7 +131,7 @@ describe("renderRun", () => {
     expect(textOf(unknown).split("\n").at(-1)).toBe("ABORTED: Aborted by bob: enough.");
   });
 
-  it("gives a new key to what is new: a step that goes on, is retried, fails again with the same words", () => {
+  it("gives a new key to what is new: a step that goes on, is retried, fails again with the same message", () => {
     const first = [start, denied(T0 + 1)];
     const again: RunCommand[] = [...first, { type: "retry", at: T0 + 2, step: "peers", by: actor("bob") }];
     const printed = new Set(linesOf(first).map(({ key }) => key));

@@ -34,9 +34,9 @@ describe("sealwatch policy", () => {
 
   it("counts a shipped runbook that is only included", async () => {
     await using files = await startClusterFiles({ runbooks: { directory: "ours" } });
-    const words = ["meaning", "impact", "verify", "escalate", "rollback"].map((key) => `${key}: Words.`);
+    const texts = ["meaning", "impact", "verify", "escalate", "rollback"].map((key) => `${key}: Words.`);
     const steps = "steps: [{ id: rotate, title: Rotate, include: rotate-keyring }]";
-    const runbook = ["id: ours", "title: Ours", ...words, "inputs: { cluster: { type: cluster } }", steps];
+    const runbook = ["id: ours", "title: Ours", ...texts, "inputs: { cluster: { type: cluster } }", steps];
     await mkdir(join(files.directory, "ours"));
     await writeFile(join(files.directory, "ours", "ours.yaml"), runbook.join("\n"));
 

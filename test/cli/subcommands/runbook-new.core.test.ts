@@ -137,9 +137,9 @@ describe("sealwatch runbook new", () => {
       "1",
       "ü",
     ];
-    const words = fc.array(fc.constantFrom(...pieces), { minLength: 1 }).map((all) => all.join("").trim());
+    const texts = fc.array(fc.constantFrom(...pieces), { minLength: 1 }).map((all) => all.join("").trim());
     fc.assert(
-      fc.property(words, (text) => {
+      fc.property(texts, (text) => {
         const { runbook } = draftOf({ id: "true", title: text, alert: text, task: { kind: "manual", work: text } });
         const { steps, ...header } = parse(runbook) as { steps: { manual?: string[] }[] };
         expect(header).toMatchObject({ id: "true", title: text, alerts: [text] });

@@ -47,7 +47,7 @@ describeWith(["openbao"], "starting the nodes of a cluster", () => {
     squatter.close();
   });
 
-  it("does not try again when the server itself refuses its configuration, and shows its words", async () => {
+  it("does not try again when the server itself refuses its configuration, and shows its error message", async () => {
     await using directory = await temporaryDirectory();
     let tries = 0;
     const findPorts = (count: number): Promise<number[]> => (tries++, findFreePorts(count));

@@ -17,7 +17,7 @@ const rich = (...elements: readonly Value[]): Value => ({
   type: "rich_text",
   elements: [{ type: "rich_text_section", elements }],
 });
-const words = rich({ type: "text", text: "words" });
+const richText = rich({ type: "text", text: "words" });
 const task = (change: Value = {}): Value => ({
   type: "task_card",
   task_id: "1",
@@ -192,7 +192,7 @@ const REFUSED: readonly Case[] = [
 const TAKEN: readonly Omit<Case, "says">[] = [
   {
     name: "a whole plan",
-    block: plan(task({ output: words, status: "complete" })),
+    block: plan(task({ output: richText, status: "complete" })),
   },
   {
     name: "a picture of ours that was not looked up",

@@ -168,8 +168,11 @@ describe("a mount", () => {
   });
 
   it("that is half disabled, or already gone, is not taken for a missing plugin", async () => {
-    const answering = (words: string) =>
-      watch({ ...unloaded, "auth/ldap/sealwatch-probe": failure("not-found", `no handler for route. ${words}`, 404) });
+    const answering = (message: string) =>
+      watch({
+        ...unloaded,
+        "auth/ldap/sealwatch-probe": failure("not-found", `no handler for route. ${message}`, 404),
+      });
     const tainted = answering("route entry or namespace is tainted.");
 
     expect(await answering("route entry not found.").after()).toEqual([]);

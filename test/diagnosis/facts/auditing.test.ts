@@ -48,7 +48,7 @@ it.each([
   [503, "overloaded, try again later", undefined],
   [503, "API access to this namespace has been locked by an administrator", undefined],
   [504, "Gateway Timeout", "never"],
-])("takes the answer %d %j for this sign of failing audit devices: %s", (statusCode, words, sign) => {
+])("takes the answer %d %j for this sign of failing audit devices: %s", (statusCode, message, sign) => {
   const call = {
     method: "GET",
     path: "auth/token/lookup-self",
@@ -56,5 +56,5 @@ it.each([
     address: "http://a:8200",
   } as const;
 
-  expect(auditSign(answerFailure(call, { statusCode, headers: {}, text: "", body: { errors: [words] } }))).toBe(sign);
+  expect(auditSign(answerFailure(call, { statusCode, headers: {}, text: "", body: { errors: [message] } }))).toBe(sign);
 });

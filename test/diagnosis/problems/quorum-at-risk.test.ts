@@ -17,7 +17,7 @@ it("takes no voter for lost that gets what the leader writes, whatever autopilot
   expect(found(quorumAtRisk, three({ healthy: false }))).toEqual([]);
 });
 
-it("goes by the leader's word where nothing is written, and not while the voter's index grows", () => {
+it("goes by the leader's report where nothing is written, and not while the voter's index grows", () => {
   const unheard = three({ healthy: false, lastContactMs: 45_000 });
   const value = { leaderIndex: 90, nodes: { "vault-2": { index: 90, standsSince: undefined } } };
 

@@ -164,7 +164,7 @@ describe("several replicas", () => {
     await second.stop();
   });
 
-  it("have another walker after one that was lost without a word, within twice the lock's life", async () => {
+  it("have another walker after one that was lost without notice, within twice the lock's life", async () => {
     const { time, lock } = world();
     const cluster = clusterWith({});
     await lock.acquire("lease-walk/prod", { at: time.clock.now() + MINUTE_MS - 1, ttlMs: LOCK_TTL_MS });

@@ -135,7 +135,7 @@ describe("mergePages, for any pages", () => {
   });
 
   it("gives a page that a strict reader takes, whatever the nodes say", async () => {
-    const word = fc.constantFrom(
+    const fragment = fc.constantFrom(
       "vault_a",
       "# TYPE vault_a ",
       "# HELP vault_a ",
@@ -153,13 +153,13 @@ describe("mergePages, for any pages", () => {
       "\\",
       `"`,
     );
-    const garbage = fc.array(fc.oneof({ weight: 9, arbitrary: word }, fc.string({ unit: "binary" })), {
+    const garbage = fc.array(fc.oneof({ weight: 9, arbitrary: fragment }, fc.string({ unit: "binary" })), {
       maxLength: 40,
     });
     await fc.assert(
       fc.asyncProperty(fc.array(garbage, { minLength: 1, maxLength: 3 }), async (nodes) => {
         const merged = await merge(
-          nodes.map((words) => ({ page: words.join("") })),
+          nodes.map((fragments) => ({ page: fragments.join("") })),
           { pieces: 7 },
         );
 

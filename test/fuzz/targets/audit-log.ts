@@ -19,7 +19,7 @@ const recordOf = (name: string) => ({
   response: { mount_type: "kv", auth: { accessor: "hmac-sha256:01" } },
 });
 const GOOD = JSON.stringify(recordOf("untouched"));
-const WORDS = ["{", "}", "[", "]", ",", ":", "log", "MESSAGE", " P ", " F ", "\\u0000", "request"];
+const DICTIONARY = ["{", "}", "[", "]", ",", ":", "log", "MESSAGE", " P ", " F ", "\\u0000", "request"];
 const WRAPPERS: readonly ((line: string) => readonly (string | Buffer)[])[] = [
   (line) => [line],
   (line) => [`Jan  1 00:00:00 vault-0 vault[1]: ${line}`],
@@ -35,8 +35,8 @@ export const auditLog = fuzzerOf({
   make: (dice) => {
     const wrap = dice.pick(WRAPPERS);
     const line = dice.chance(0.5)
-      ? JSON.stringify(mutateJson(dice, recordOf("damaged"), WORDS))
-      : mutateText(dice, JSON.stringify(recordOf("damaged")), WORDS);
+      ? JSON.stringify(mutateJson(dice, recordOf("damaged"), DICTIONARY))
+      : mutateText(dice, JSON.stringify(recordOf("damaged")), DICTIONARY);
     const shipped = fileOf(wrap(line));
     const damaged = dice.chance(0.3) ? mutateBytes(dice, shipped) : shipped;
     return Buffer.concat([fileOf(wrap(GOOD)), damaged, Buffer.from("\n"), fileOf(wrap(GOOD))]).toString("latin1");

@@ -11,7 +11,7 @@ const VALID = readFileSync(new URL("configurations.yaml", import.meta.url), "utf
 const TEXTS = readdirSync(FOLDER)
   .toSorted()
   .map((name) => readFileSync(new URL(name, FOLDER), "utf8"));
-const WORDS = ["https://", "http://[::1]:1", ":99999", "@", "5m", "0s", "{ env: A }", "{ file: a }", "name: "];
+const DICTIONARY = ["https://", "http://[::1]:1", ":99999", "@", "5m", "0s", "{ env: A }", "{ file: a }", "name: "];
 const SECRET = "a-secret-that-is-long-enough-for-a-session-key";
 const yes = async (): Promise<boolean> => true;
 
@@ -28,4 +28,7 @@ async function read(text: string): Promise<boolean> {
 for (const text of VALID) assert.ok(await read(text), `configurations.yaml has one that is refused:\n${text}`);
 
 /** A file is taken, or refused with findings that help. */
-export const configuration = fuzzerOf({ make: createYamlMutator({ valid: VALID, all: TEXTS, words: WORDS }), read });
+export const configuration = fuzzerOf({
+  make: createYamlMutator({ valid: VALID, all: TEXTS, words: DICTIONARY }),
+  read,
+});

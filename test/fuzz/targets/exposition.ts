@@ -6,7 +6,7 @@ import { fuzzerOf } from "../fuzz.ts";
 import { mutateText } from "../mutate.ts";
 
 const LINES = readFileSync(new URL("../../fixtures/native/openbao-active.txt", import.meta.url), "utf8").split("\n");
-const WORDS = [
+const DICTIONARY = [
   "{",
   "}",
   "=",
@@ -30,7 +30,7 @@ export const exposition = fuzzerOf({
   make: (dice) => {
     const from = dice.below(LINES.length);
     const good = `${LINES.slice(from, from + 12).join("\n")}\n`;
-    return { good, bad: mutateText(dice, good, WORDS), pieces: dice.pick([50, 1000, 10_000]) };
+    return { good, bad: mutateText(dice, good, DICTIONARY), pieces: dice.pick([50, 1000, 10_000]) };
   },
   read: async ({ good, bad, pieces }) => {
     const { page, dropped } = await merge([{ page: bad, active: true }, { page: good }], { pieces });

@@ -12,11 +12,11 @@ import { createYamlMutator } from "../mutate-yaml.ts";
 /** The long ones would take most of the time, and have no construct that the short ones lack. */
 const TEXTS = fixtures.map(readFixture).filter(({ length }) => length < 1600);
 const VALID = TEXTS.filter((text) => findingsIn(text).length === 0);
-const WORDS = ["${", "${inputs.node}", "steps.", "result", "when: ", "forEach: ", "include: ", "do: ", "5m"];
+const DICTIONARY = ["${", "${inputs.node}", "steps.", "result", "when: ", "forEach: ", "include: ", "do: ", "5m"];
 
 /** What the linter accepts can be compiled; what it refuses has findings that help. */
 export const runbook = fuzzerOf({
-  make: createYamlMutator({ valid: VALID, all: TEXTS, words: WORDS }),
+  make: createYamlMutator({ valid: VALID, all: TEXTS, words: DICTIONARY }),
   read: (text) => {
     const parsing = parseRunbook("fuzz.yaml", text);
     const findings = parsing.ok

@@ -32,21 +32,22 @@ const COMMANDS = [
   "runbook lost-peer cluster=prod --dry-run",
   "silence prod 2h",
 ];
-const WORDS = ["prod", "R1", "R2", GATE, ":", "=", "node=", "--dry-run", "U0BOB", "{", "}"];
+const DICTIONARY = ["prod", "R1", "R2", GATE, ":", "=", "node=", "--dry-run", "U0BOB", "{", "}"];
 
 function makeBody(dice: Dice, kind: Kind): object {
   const user = { id: dice.pick(["U0ALICE", "U0BOB", "U0CAROL", "U0NOBODY"]), team_id: "T1" };
   const common = { team_id: "T1", trigger_id: "trigger", response_url: "https://slack.example/answer" };
-  if (kind === "command") return { ...common, user_id: user.id, text: mutateText(dice, dice.pick(COMMANDS), WORDS) };
+  if (kind === "command")
+    return { ...common, user_id: user.id, text: mutateText(dice, dice.pick(COMMANDS), DICTIONARY) };
   const [runId, what] = dice.pick([
     ["R1", GATE],
     ["R2", "remove"],
   ]);
   if (kind === "action") {
-    const action = { action_id: dice.pick(BUTTONS), value: mutateText(dice, `${runId}:${what}`, WORDS) };
+    const action = { action_id: dice.pick(BUTTONS), value: mutateText(dice, `${runId}:${what}`, DICTIONARY) };
     return { ...common, user, channel: { id: "C1" }, message: { ts: "1.1" }, actions: [action] };
   }
-  const typed = (text: string) => ({ [ACTIONS.input]: { value: mutateText(dice, text, WORDS) } });
+  const typed = (text: string) => ({ [ACTIONS.input]: { value: mutateText(dice, text, DICTIONARY) } });
   const values = { [BLOCKS.phrase]: typed("prod"), [BLOCKS.reason]: typed("I looked"), [BLOCKS.answer]: typed("1") };
   const metadata = { runId, what, channel: "C1", thread: "1.1", for: user.id };
   const view = { id: "V1", hash: "h", callback_id: dice.pick(Object.values(VIEWS)), state: { values } };
@@ -95,7 +96,7 @@ export const slackTarget: Target<{ readonly kind: Kind; readonly body: unknown }
   make: (dice) => {
     const kind = dice.pick(Object.keys(SCHEMAS) as Kind[]);
     const body = makeBody(dice, kind);
-    return { kind, body: dice.chance(0.4) ? mutateJson(dice, body, WORDS) : body };
+    return { kind, body: dice.chance(0.4) ? mutateJson(dice, body, DICTIONARY) : body };
   },
   read: async ({ kind, body }) => {
     const { data } = SCHEMAS[kind].safeParse(body);

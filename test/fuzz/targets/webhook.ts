@@ -19,7 +19,7 @@ const BODIES = [
   payload({ alerts: [alert({ annotations }), ended] }),
   payload({ status: "resolved", alerts: [ended] }),
 ];
-const WORDS = [
+const DICTIONARY = [
   "severity",
   "critical",
   "runbook",
@@ -34,8 +34,8 @@ const KNOWN = toAlertGroup(Payload.parse(payload()), NOW - 60_000);
 /** A body that is taken can be stored, holds no secret any more, and gives messages that Slack takes. */
 export const webhook = fuzzerOf({
   make: (dice) => {
-    const body = mutateJson(dice, dice.pick(BODIES), WORDS) as object;
-    const alerts = mutateJson(dice, [alert({ annotations }), ended], WORDS);
+    const body = mutateJson(dice, dice.pick(BODIES), DICTIONARY) as object;
+    const alerts = mutateJson(dice, [alert({ annotations }), ended], DICTIONARY);
     return dice.chance(0.3) ? body : { ...body, alerts };
   },
   read: (body) => {

@@ -13,7 +13,7 @@ import { describeWith } from "../../support/real.ts";
 import { temporaryDirectory, type TemporaryDirectory } from "../../support/temporary-directory.ts";
 import { startTunnelProxy } from "../../support/tunnel-proxy.ts";
 import { json, startRawServer } from "../../vault/raw-server.ts";
-import { CLIENTS, wordsOf } from "./clients.ts";
+import { CLIENTS, errorMessageOf } from "./clients.ts";
 
 const pair = ({ certFile, keyFile }: Certificate) => ({ cert: readFileSync(certFile), key: readFileSync(keyFile) });
 
@@ -49,20 +49,20 @@ describeWith(["openssl"], "over TLS", () => {
       const caFile = file(`${name}.pem`);
       await copyFile(old.caFile, caFile);
       const ask = CLIENTS[name](server.address, { caFile });
-      await wordsOf(ask);
+      await errorMessageOf(ask);
       expect(server.received).toHaveLength(1);
 
       await copyFile(renewed.caFile, caFile);
-      await wordsOf(ask);
+      await errorMessageOf(ask);
       expect(server.received).toHaveLength(1);
 
       server.tls.setSecureContext(pair(renewed));
-      await wordsOf(ask);
+      await errorMessageOf(ask);
       expect(server.received).toHaveLength(2);
 
       // The next renewal has emptied the file, and not written it yet.
       await writeFile(caFile, "");
-      await wordsOf(ask);
+      await errorMessageOf(ask);
       expect(server.received).toHaveLength(3);
     },
   );
@@ -111,11 +111,11 @@ describeWith(["openssl"], "over TLS", () => {
     await using server = await startTlsServer(pair(old));
     await using proxy = await startTunnelProxy();
     const proxies = { HTTPS_PROXY: proxy.host };
-    expect(await wordsOf(CLIENTS.issuer(server.address, { caFile: renewed.caFile, proxies }))).toContain(
+    expect(await errorMessageOf(CLIENTS.issuer(server.address, { caFile: renewed.caFile, proxies }))).toContain(
       "access.oidc.caFile",
     );
     expect(server.received).toHaveLength(0);
-    await wordsOf(CLIENTS.issuer(server.address, { caFile: old.caFile, proxies }));
+    await errorMessageOf(CLIENTS.issuer(server.address, { caFile: old.caFile, proxies }));
     expect([proxy.tunnels.length, server.received.length]).toEqual([2, 1]);
   });
 });
@@ -124,7 +124,7 @@ describe.each(["S3", "KMS", "Slack"] as const)("the client of %s", (name) => {
   it("goes through the proxy, with its password", async () => {
     await using server = await startRawServer(answerOnce);
     await using proxy = await startTunnelProxy("ops:p@ss");
-    await wordsOf(CLIENTS[name](server.address, { proxies: { HTTP_PROXY: `http://ops:p%40ss@${proxy.host}` } }));
+    await errorMessageOf(CLIENTS[name](server.address, { proxies: { HTTP_PROXY: `http://ops:p%40ss@${proxy.host}` } }));
     expect(proxy.tunnels).toEqual([new URL(server.address).host]);
     expect(server.received).toHaveLength(1);
   });
@@ -132,22 +132,26 @@ describe.each(["S3", "KMS", "Slack"] as const)("the client of %s", (name) => {
   it("goes directly to a server in NO_PROXY", async () => {
     await using server = await startRawServer(answerOnce);
     await using proxy = await startTunnelProxy();
-    await wordsOf(CLIENTS[name](server.address, { proxies: { HTTP_PROXY: proxy.host, NO_PROXY: "127.0.0.0/8" } }));
+    await errorMessageOf(
+      CLIENTS[name](server.address, { proxies: { HTTP_PROXY: proxy.host, NO_PROXY: "127.0.0.0/8" } }),
+    );
     expect([proxy.tunnels.length, server.received.length]).toEqual([0, 1]);
   });
 
   it("names a proxy that refuses, without its password", async () => {
     await using server = await startRawServer(answerOnce);
     await using proxy = await startTunnelProxy("ops:right");
-    const words = await wordsOf(CLIENTS[name](server.address, { proxies: { HTTP_PROXY: `ops:canary@${proxy.host}` } }));
-    expect(words).toContain(`through the proxy ${proxy.host}: it wants a user and a password that it knows (407)`);
-    expect(words).not.toContain("canary");
+    const message = await errorMessageOf(
+      CLIENTS[name](server.address, { proxies: { HTTP_PROXY: `ops:canary@${proxy.host}` } }),
+    );
+    expect(message).toContain(`through the proxy ${proxy.host}: it wants a user and a password that it knows (407)`);
+    expect(message).not.toContain("canary");
   });
 });
 
 it("an issuer on loopback is never asked through a proxy, which could change its keys", async () => {
   await using server = await startRawServer(answerOnce);
   await using proxy = await startTunnelProxy();
-  await wordsOf(CLIENTS.issuer(server.address, { proxies: { HTTP_PROXY: proxy.host } }));
+  await errorMessageOf(CLIENTS.issuer(server.address, { proxies: { HTTP_PROXY: proxy.host } }));
   expect([proxy.tunnels.length, server.received.length]).toEqual([0, 1]);
 });

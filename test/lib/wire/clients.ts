@@ -62,12 +62,12 @@ export const CLIENTS = {
   },
 };
 
-export async function wordsOf(ask: Ask): Promise<string> {
+export async function errorMessageOf(ask: Ask): Promise<string> {
   return await ask().then(JSON.stringify, (error: Error) => error.message);
 }
 
 if (process.argv[1] === import.meta.filename) {
   const [address = ""] = process.argv.slice(2);
-  for (const [name, open] of Object.entries(CLIENTS)) await wordsOf(open(`${address}/${name}`, {}));
+  for (const [name, open] of Object.entries(CLIENTS)) await errorMessageOf(open(`${address}/${name}`, {}));
   process.exit();
 }

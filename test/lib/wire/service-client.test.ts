@@ -21,7 +21,7 @@ import { describeWith } from "../../support/real.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
 import { startTunnelProxy } from "../../support/tunnel-proxy.ts";
 import { json, startRawServer } from "../../vault/raw-server.ts";
-import { wordsOf } from "./clients.ts";
+import { errorMessageOf } from "./clients.ts";
 
 const CANARY = "canary/of+a-secret";
 const signal = new AbortController().signal;
@@ -83,17 +83,17 @@ describe.each(Object.entries(WITH_LOGIN))("%s", (_section, ask) => {
         .writeHead(400)
         .end(`${JSON.stringify(headers)} ${"x-api-key" in headers ? encodeURIComponent(CANARY) : ""}`);
     });
-    const words = await wordsOf(async () => await ask(server.address, keys, { CANARY }));
+    const message = await errorMessageOf(async () => await ask(server.address, keys, { CANARY }));
     expect(server.received).toMatchObject([{ headers: sent }]);
-    expect(words).not.toMatch(new RegExp(`canary|${btoa(`sw:${CANARY}`)}`, "u"));
+    expect(message).not.toMatch(new RegExp(`canary|${btoa(`sw:${CANARY}`)}`, "u"));
   });
 
   it("uses the environment's proxy only if it is configured to", async () => {
     await using server = await startRawServer(json(200, {}));
     await using proxy = await startTunnelProxy();
-    await wordsOf(async () => await ask(server.address, {}, { HTTP_PROXY: proxy.host }));
+    await errorMessageOf(async () => await ask(server.address, {}, { HTTP_PROXY: proxy.host }));
     expect(proxy.tunnels).toHaveLength(0);
-    await wordsOf(async () => await ask(server.address, { proxy: "environment" }, { HTTP_PROXY: proxy.host }));
+    await errorMessageOf(async () => await ask(server.address, { proxy: "environment" }, { HTTP_PROXY: proxy.host }));
     expect([proxy.tunnels.length, server.received.length]).toEqual([1, 2]);
   });
 });
@@ -108,15 +108,17 @@ describeWith(["openssl"], "every outside service", () => {
     for (const [section, ask] of Object.entries(ALL)) {
       await using server = await startRawServer(json(200, {}), create, "https");
       await using proxy = await startTunnelProxy("ops:right");
-      const words = async (keys: object, password = "right") =>
-        await wordsOf(async () => await ask(server.address, keys, { PROXY: `http://ops:${password}@${proxy.host}` }));
+      const message = async (keys: object, password = "right") =>
+        await errorMessageOf(
+          async () => await ask(server.address, keys, { PROXY: `http://ops:${password}@${proxy.host}` }),
+        );
       const whole = { caFile, certFile: ours.certFile, keyFile: ours.keyFile, proxy: { env: "PROXY" } };
 
-      expect(await words({})).toContain(section === "probes[]" ? "unknown CA" : `set ${section}.caFile`);
-      expect(await words({ caFile })).toContain("wants a valid client certificate");
-      expect(await words(whole, "canary")).toMatch(/^(?!.*canary).*\(407\); check the proxy, and \S+\.proxy/u);
+      expect(await message({})).toContain(section === "probes[]" ? "unknown CA" : `set ${section}.caFile`);
+      expect(await message({ caFile })).toContain("wants a valid client certificate");
+      expect(await message(whole, "canary")).toMatch(/^(?!.*canary).*\(407\); check the proxy, and \S+\.proxy/u);
       expect(server.received).toHaveLength(0);
-      await words(whole);
+      await message(whole);
       expect([proxy.tunnels.length, server.received.length]).toEqual([1, 1]);
     }
   }, 30_000);

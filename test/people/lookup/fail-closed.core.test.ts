@@ -97,7 +97,7 @@ class Truth {
     else history.end(at);
   }
 
-  /** By a word that Slack gave, or could have given, within the last minute. */
+  /** By a response that Slack gave, or could have given, within the last minute. */
   wasToldOf(what: string, now: number): boolean {
     return this.#histories.get(what)?.wasSoSince(now - 60_000, now) === true;
   }

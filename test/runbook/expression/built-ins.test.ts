@@ -19,8 +19,8 @@ describe("the built-in names", () => {
     ["openbao", ["openbao", "bao", "openbao"]],
     ["vault", ["vault", "vault", "vault"]],
     [undefined, ["unknown", "vault", "vault"]],
-  ])("name the product %s, its program and its service", (product, words) => {
-    expect(valueOf("[product, program, service]", product)).toEqual(words);
+  ])("name the product %s, its program and its service", (product, expected) => {
+    expect(valueOf("[product, program, service]", product)).toEqual(expected);
   });
 
   it("keep `today` when a run passes midnight, so that a file keeps its name", () => {

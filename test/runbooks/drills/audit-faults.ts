@@ -18,7 +18,7 @@ const FULL = "/dev/full";
 
 /** What was made of a node's audit devices, and how it is undone. */
 export type AuditFault = AsyncDisposable & {
-  /** What was done, in words. */
+  /** A description of the fault. */
   readonly fault: string;
   readonly mend: () => Promise<void>;
   readonly again: () => Promise<void>;

@@ -37,8 +37,7 @@ describeOnBoth(["vault", "openbao", "openssl", "gpg"], "break-glass-root on a re
     expect(pathOf(carried.ended).includes("login")).toBe(product === "openbao");
     expect(textOf(carried.ended, "done")).toContain("is revoked (accessor");
     const loud = world.slack.messages().filter(({ broadcast }) => broadcast);
-    for (const words of [REASON, "Do not enter a key share", "is revoked"])
-      expect(JSON.stringify(loud)).toContain(words);
+    for (const text of [REASON, "Do not enter a key share", "is revoked"]) expect(JSON.stringify(loud)).toContain(text);
     await people.expectRevoked();
     await endDrill(people.world, carried, {
       name: "break-glass-root-wrong-share",
@@ -76,7 +75,7 @@ describeOnBoth(["vault", "openbao", "openssl", "gpg"], "break-glass-root on a re
       });
     });
 
-    it("works when neither people nor sealwatch have a token, and says that it has only their word", async () => {
+    it("works when neither people nor sealwatch have a token, and says that it has only their confirmation", async () => {
       await using world = await startDrill({ product, nodes: 3 }, NO_TOKEN);
       const { cluster } = world;
       const people = await gather(world, { hasLogin: false });
@@ -92,7 +91,7 @@ describeOnBoth(["vault", "openbao", "openssl", "gpg"], "break-glass-root on a re
         "close withdrawn": async () => await waitUntilSettled(cluster),
       });
 
-      expectOnlyTheirWord(carried.ended);
+      expectUnverified(carried.ended);
       expect(pathOf(carried.ended).includes("close")).toBe(product === "openbao");
       await people.expectRevoked();
       await endDrill(people.world, carried, {
@@ -135,7 +134,7 @@ describe("break-glass-root", () => {
         close: change((text) => text.replace(setting, "")),
       });
 
-      expectOnlyTheirWord(carried.ended);
+      expectUnverified(carried.ended);
       const asked = await world.cluster.call(leader, "GET", "sys/generate-root/attempt", undefined, "");
       expect(asked.statusCode).toBe(403);
       await people.expectRevoked();
@@ -143,7 +142,7 @@ describe("break-glass-root", () => {
   });
 });
 
-function expectOnlyTheirWord(ended: LoadedRun): void {
+function expectUnverified(ended: LoadedRun): void {
   expect(ended.run).toMatchObject({ result: "stopped" });
   expect(textOf(ended, "unproven")).toContain("only your word");
   expect(textOf(ended, "unproven")).not.toContain("without a login");
@@ -235,8 +234,8 @@ function blockIn(text: string): string {
   return z.string(`no block of code in: ${text}`).parse(/```\n(.+)\n```/u.exec(text)?.[1]);
 }
 
-async function seeProgress({ world, loaded }: Moment, words: string): Promise<void> {
-  await seeRun(world, loaded.run.id, `shows ${words}`, ({ run }) =>
-    JSON.stringify(run.status === "open" ? run.phase : {}).includes(words),
+async function seeProgress({ world, loaded }: Moment, text: string): Promise<void> {
+  await seeRun(world, loaded.run.id, `shows ${text}`, ({ run }) =>
+    JSON.stringify(run.status === "open" ? run.phase : {}).includes(text),
   );
 }

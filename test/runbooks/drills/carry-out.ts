@@ -44,7 +44,7 @@ export async function playOut(world: DrillWorld, runId: string, script: Script):
   }
 }
 
-/** Waits until a run is as wanted; its own words stand in the error. */
+/** Waits until a run is in the wanted state; the error quotes the run's own text. */
 export async function seeRun(
   world: DrillWorld,
   runId: string,

@@ -30,7 +30,7 @@ const leftAlone: Scene = async () => {};
 
 describeOnBoth(["vault", "openbao", "openssl"], "disk-full on a real cluster", (product) => {
   describeAsRoot("as root, who can mount a disk", () => {
-    it("with raft's disk of a standby full: it looks well and is only a few entries behind, and a person's word does not end the run", async () => {
+    it("with raft's disk of a standby full: it looks healthy and is only a few entries behind, and a person's confirmation does not end the run", async () => {
       await using world = await startDrill({ product, nodes: 3, multiplier: 3 });
       const { cluster, directory } = world;
       const [standby] = await standbysOf(cluster);

@@ -36,7 +36,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "exporter-token on a real cluste
           const [policy = "", create = ""] = commandsOf(moment);
           await run(create.replace("-policy=sealwatch-all", "-policy=default"));
           await keep(file);
-          await seeWords(moment, "its policy lacks");
+          await waitForText(moment, "its policy lacks");
           await run(`${policy} && ${create}`);
         },
         revoke: drill.runsAll,
@@ -260,8 +260,8 @@ async function restartWith({ stopApp, configFile, env }: DrillWorld, access: obj
   await start();
 }
 
-async function seeWords({ world, loaded }: Moment, words: string): Promise<void> {
-  await seeRun(world, loaded.run.id, `shows ${words}`, ({ run }) =>
-    JSON.stringify(run.status === "open" ? run.phase : {}).includes(words),
+async function waitForText({ world, loaded }: Moment, text: string): Promise<void> {
+  await seeRun(world, loaded.run.id, `shows ${text}`, ({ run }) =>
+    JSON.stringify(run.status === "open" ? run.phase : {}).includes(text),
   );
 }

@@ -14,7 +14,7 @@ import { answeredBy, carryOut, doneBy, mended, seeRun, type Scene } from "./carr
 import { startDrill, type DrillWorld } from "./drill-world.ts";
 import { openShell } from "./operator-shell.ts";
 import { endDrill } from "./record.ts";
-import { standbysOf, stepsOf, wordsOf } from "./seen.ts";
+import { standbysOf, stepsOf, allTextOf } from "./seen.ts";
 
 /** A backup without the key is answered well. OpenBao's holds nothing; Vault's has the data and lacks its end. */
 async function expectBrokenBackup({ cluster, directory }: DrillWorld): Promise<void> {
@@ -113,7 +113,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "kms-unavailable on a real clust
     );
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "stopped" });
-    expect(wordsOf(carried.ended)).toContain("Keep every unsealed node running");
+    expect(allTextOf(carried.ended)).toContain("Keep every unsealed node running");
     expect(stepsOf(carried.ended)).toMatchObject({ rescue: "done", restart: "skipped", returns: "skipped" });
     expect(exported).toMatchObject({ data: { iban: "kept" } });
     expect(cluster.nodes.map(({ pid }) => pid)).toEqual(processes);
@@ -169,8 +169,8 @@ describe("with the key in sealwatch's configuration", () => {
 
       expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
       expect(stepsOf(carried.ended)).toMatchObject({ state: "skipped", key_back: "done", key_end: "done" });
-      expect(wordsOf(carried.ended)).toContain("Key unseal (transit) is disabled");
-      expect(wordsOf(carried.ended)).toContain("sealwatch's own identity");
+      expect(allTextOf(carried.ended)).toContain("Key unseal (transit) is disabled");
+      expect(allTextOf(carried.ended)).toContain("sealwatch's own identity");
       for (const node of cluster.nodes) expect(await isSealed(world, node)).toBe(false);
       expect(cluster.nodes.map(({ pid }) => pid)).toEqual(processes);
       await endDrill({ ...world, secrets: () => [...world.secrets(), token] }, carried, {

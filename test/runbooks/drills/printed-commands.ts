@@ -31,5 +31,5 @@ export function isRenderingOf(template: string, line: string): boolean {
 
 /** Replaces the placeholders in capitals, as a person does. */
 export function fillIn(line: string, values: Readonly<Record<string, string>>): string {
-  return line.replaceAll(/\b[A-Z_]{3,}\b/gu, (word) => values[word] ?? word);
+  return line.replaceAll(/\b[A-Z_]{3,}\b/gu, (placeholder) => values[placeholder] ?? placeholder);
 }

@@ -1,7 +1,7 @@
 import type { OpenBaoCluster, OpenBaoNode } from "../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 
-/** A member as the leader lists it, with autopilot's word; read by the test itself. */
+/** A member as the leader lists it, with autopilot's health status; read by the test itself. */
 export type Peer = { readonly id: string; readonly voter: boolean; readonly healthy: boolean };
 
 /** Reads the members of raft from the leader, with the root token: never by the program under test. */
@@ -19,7 +19,7 @@ export async function readPeers(cluster: OpenBaoCluster): Promise<readonly Peer[
     .toSorted((left, right) => left.id.localeCompare(right.id));
 }
 
-/** Since when the leader leads, by its own word. */
+/** Since when the leader has been active, as it reports itself. */
 export async function readActiveTime(cluster: OpenBaoCluster, node: OpenBaoNode): Promise<string> {
   const { body } = await cluster.call(node, "GET", "sys/leader", undefined, "");
   return (body as { active_time?: string }).active_time ?? "";
@@ -33,9 +33,9 @@ export function othersThan(cluster: OpenBaoCluster, ...nodes: readonly OpenBaoNo
 /** Waits until none of these nodes calls itself active. */
 export async function waitForNoLeader(cluster: OpenBaoCluster, nodes: readonly OpenBaoNode[]): Promise<void> {
   await waitFor("no leader", async () => {
-    const words = await Promise.all(
+    const statuses = await Promise.all(
       nodes.map(async (node) => (await cluster.call(node, "GET", "sys/leader", undefined, "")).body),
     );
-    return words.every((word) => (word as { is_self?: boolean }).is_self !== true) ? true : undefined;
+    return statuses.every((status) => (status as { is_self?: boolean }).is_self !== true) ? true : undefined;
   });
 }

@@ -8,7 +8,7 @@ import { nodesWithoutKey, stepDown } from "../../troubles/cut-rotation.ts";
 import { approvedBy, carryOut, skippedBy } from "./carry-out.ts";
 import { startDrill } from "./drill-world.ts";
 import { restartStandbys } from "./restart-standbys.ts";
-import { termAt, wordsOf } from "./seen.ts";
+import { termAt, allTextOf } from "./seen.ts";
 
 jest.setTimeout(400_000);
 
@@ -30,7 +30,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "rotate-keyring whose call is cu
     await cluster.call(leader, "PUT", "sys/rotate");
 
     expect(ended.run).toMatchObject({ result: "stopped" });
-    expect(wordsOf(ended)).not.toContain("every node has it");
+    expect(allTextOf(ended)).not.toContain("every node has it");
     expect(await termAt(cluster, leader)).toBe(3);
     expect(await stepDown(cluster, leader)).toBeUndefined();
   });

@@ -79,13 +79,13 @@ export async function restartWith(node: OpenBaoNode, stanza: string): Promise<vo
   await node.start();
 }
 
-/** Waits until the manual step shows these words as its progress. */
-export async function seeProgress({ world, loaded }: Moment, words: string): Promise<void> {
+/** Waits until the manual step shows this text as its progress. */
+export async function seeProgress({ world, loaded }: Moment, text: string): Promise<void> {
   await seeRun(
     world,
     loaded.run.id,
-    `shows "${words}"`,
-    ({ run }) => run.status === "open" && run.phase.name === "manual" && run.phase.progress?.includes(words) === true,
+    `shows "${text}"`,
+    ({ run }) => run.status === "open" && run.phase.name === "manual" && run.phase.progress?.includes(text) === true,
   );
 }
 
@@ -94,7 +94,7 @@ export async function writeSecret({ cluster }: DrillWorld): Promise<void> {
   await cluster.call(await cluster.activeNode(), "POST", "kv/payroll", { iban: "kept" });
 }
 
-/** Every node's own word on its seal, and the secret from before. */
+/** Checks the seal that every node reports, and the secret from before. */
 export async function expectMigrated({ cluster }: DrillWorld, to: Target): Promise<void> {
   const seal = to === "shamir" ? { type: "shamir", recovery_seal: false } : { type: "transit", recovery_seal: true };
   for (const node of cluster.nodes) {

@@ -28,7 +28,7 @@ import {
   writeSecret,
   type Target,
 } from "./seal-migration-hands.ts";
-import { standbysOf, stepsOf, wordsOf } from "./seen.ts";
+import { standbysOf, stepsOf, allTextOf } from "./seen.ts";
 import { saidIn } from "./upgrade-hands.ts";
 
 jest.setTimeout(600_000);
@@ -224,7 +224,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "seal-migration on a real cluste
       });
       expect(stepsOf(carried.ended)).toMatchObject({ ending: "failed", "retries[0].retry_unseal": "done" });
       // If the old leader won the election, it has to step down once more.
-      if (wordsOf(carried.ended).includes("The migration was not seen to end")) {
+      if (allTextOf(carried.ended).includes("The migration was not seen to end")) {
         await waitUntilSettled(cluster);
         carried = await migrate(world, "shamir", finishing);
       }
@@ -265,7 +265,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "seal-migration on a real cluste
       const carried = await migrate(world, "auto-unseal", {});
 
       expect(carried.ended.run).toMatchObject({ status: "finished", result: "stopped" });
-      expect(wordsOf(carried.ended)).toContain(`Not now: ${standby.name} is unreachable`);
+      expect(allTextOf(carried.ended)).toContain(`Not now: ${standby.name} is unreachable`);
       await endDrill(world, carried, {
         name: "seal-migration-node-stopped",
         fault: "a prepared standby got its old configuration back, and was then killed",

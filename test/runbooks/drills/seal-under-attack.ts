@@ -83,7 +83,7 @@ async function expectQuiet({ nodes }: OpenBaoCluster, intruder: Intruder): Promi
   expect(intruder.gotFrom(since)).toEqual([]);
 }
 
-/** When a node was unsealed again, by its own word, as the test saw it. */
+/** When a node was unsealed again, by its own report, as the test saw it. */
 const unsealedAt = new Map<string, number>();
 
 /** Somebody's automation restarts a node, and it unseals itself; the run has to see it. */

@@ -1,6 +1,6 @@
 import { approvedBy, markedDoneBy, type Scene } from "./carry-out.ts";
 
-/** Two people agree to the seal; where a node gave no word afterwards, one of them looks at its machine and says so. */
+/** Two people approve the seal; if a node does not respond afterwards, one of them checks its machine and confirms. */
 export const sealedByTwo: Scene = async (moment) => {
   const { run } = moment.loaded;
   const unknown = run.status === "open" && run.phase.name === "unknown";

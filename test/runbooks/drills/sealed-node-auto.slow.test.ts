@@ -5,7 +5,7 @@ import { describeOnBoth } from "../../support/real.ts";
 import { AUTO_UNSEALED, isSealed, startAutoUnsealed, startKms } from "./auto-unsealed.ts";
 import { answeredBy, carryOut, doneBy, mended, skippedBy } from "./carry-out.ts";
 import { endDrill } from "./record.ts";
-import { standbysOf, stepsOf, wordsOf } from "./seen.ts";
+import { standbysOf, stepsOf, allTextOf } from "./seen.ts";
 
 describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster with auto-unseal", (product) => {
   it("with the key service stopped: the node does not even start, nobody takes it for lost, and it is seen when both are back", async () => {
@@ -69,7 +69,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster w
     );
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
-    expect(wordsOf(carried.ended)).toContain("2 of 3 nodes unsealed.");
+    expect(allTextOf(carried.ended)).toContain("2 of 3 nodes unsealed.");
     expect(stepsOf(carried.ended)).toMatchObject({
       "kms.freeze": "skipped",
       "kms.restart[0].again": "done",
@@ -105,7 +105,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster w
     hanging.resume();
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "stopped" });
-    expect(wordsOf(carried.ended)).toContain(
+    expect(allTextOf(carried.ended)).toContain(
       `Do not restart \`${hanging.name}\`: it may be unsealed, and the quorum needs 2 nodes.`,
     );
     expect(hanging.pid).toBe(process);

@@ -8,7 +8,7 @@ import { answeredBy, carryOut, doneBy, skippedBy } from "./carry-out.ts";
 import { startDrill } from "./drill-world.ts";
 import { endDrill } from "./record.ts";
 import { closedByHand, sealedByTwo } from "./sealed-by-two.ts";
-import { stepsOf, wordsOf } from "./seen.ts";
+import { stepsOf, allTextOf } from "./seen.ts";
 
 describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster during an emergency", (product) => {
   it("sealed on purpose: it stops at once and names who did it, while the emergency is open and after it ended", async () => {
@@ -27,7 +27,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster d
         stop_open: closedByHand,
         "rounds[0].guard": async (moment) => {
           const { ended } = await carryOut(world, { command: "runbook sealed-node prod vault-1" }, {});
-          stopped.push(wordsOf(ended));
+          stopped.push(allTextOf(ended));
           await skippedBy("erin", "the watch goes on elsewhere")(moment);
         },
       },
@@ -37,7 +37,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster d
     expect(emergency.ended.run).toMatchObject({ result: "resolved" });
     expect(stopped.join()).toContain("Sealed on purpose by erin at");
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "stopped" });
-    expect(wordsOf(carried.ended)).toContain("Sealed on purpose by erin at");
+    expect(allTextOf(carried.ended)).toContain("Sealed on purpose by erin at");
     expect(stepsOf(carried.ended)).toMatchObject({ deliberate: "unexpected", each: "pending" });
     // OpenBao 2.7.2 now and then ends when it is sealed; what runs must be sealed, without a share entered.
     for (const node of cluster.nodes.filter(({ pid }) => pid !== undefined))

@@ -7,7 +7,7 @@ import { describeOnBoth } from "../../support/real.ts";
 import { carryOut } from "./carry-out.ts";
 import { startDrill } from "./drill-world.ts";
 import { endDrill } from "./record.ts";
-import { standbysOf, stepsOf, wordsOf } from "./seen.ts";
+import { standbysOf, stepsOf, allTextOf } from "./seen.ts";
 
 const SHAMIR = { nodes: 3, seal: { type: "shamir", shares: 3, threshold: 2 } } as const;
 const CLUSTER = "3 nodes, Shamir 2 of 3";
@@ -32,7 +32,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real node that
     const carried = await carryOut(world, { command: `runbook sealed-node prod ${node.name}` }, {});
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "stopped" });
-    expect(wordsOf(carried.ended)).toContain(`\`${node.name}\` is empty, not sealed`);
+    expect(allTextOf(carried.ended)).toContain(`\`${node.name}\` is empty, not sealed`);
     expect(stepsOf(carried.ended)["seal"]).toBe("pending");
     expect(await cluster.call(node, "GET", "sys/health", undefined, "")).toMatchObject({
       statusCode: 501,
@@ -59,7 +59,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real node that
     const carried = await carryOut(world, { alert: "VaultNodeSealed", labels: { vault_node: node.name } }, {});
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "stopped" });
-    expect(wordsOf(carried.ended)).toContain(`\`${node.name}\` was removed from raft`);
+    expect(allTextOf(carried.ended)).toContain(`\`${node.name}\` was removed from raft`);
     expect(stepsOf(carried.ended)).toMatchObject({ member: "skipped", membership: "unexpected", each: "pending" });
     const { body } = await cluster.call(node, "GET", "sys/seal-status", undefined, "");
     expect(body).toMatchObject({ sealed: true, progress: 0, initialized: true });
@@ -85,7 +85,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real node that
       const carried = await carryOut(world, { command: `runbook sealed-node prod ${node.name}` }, {});
 
       expect(carried.ended.run).toMatchObject({ status: "finished", result: "stopped" });
-      expect(wordsOf(carried.ended)).toContain("serves old secrets. Stop it now.");
+      expect(allTextOf(carried.ended)).toContain("serves old secrets. Stop it now.");
       expect((await cluster.call(node, "GET", "sys/seal-status", undefined, "")).body).toMatchObject({ sealed: false });
       await endDrill(world, carried, {
         name: "sealed-node-removed-unsealed",
@@ -110,7 +110,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real node that
     for (const { ended } of [first, second]) {
       expect(ended.run).toMatchObject({ status: "finished", result: "stopped" });
       expect(stepsOf(ended)).toMatchObject({ answers: "done", neighbour: "done", has_data: "pending" });
-      expect(wordsOf(ended)).toMatch(/sealwatch cannot tell whether \S+ is sealed/u);
+      expect(allTextOf(ended)).toMatch(/sealwatch cannot tell whether \S+ is sealed/u);
     }
     await waitFor("the node that hung, unsealed as it was", async () =>
       (await cluster.call(hanging, "GET", "sys/health", undefined, "")).statusCode === 429 ? true : undefined,

@@ -7,7 +7,7 @@ export function stepsOf({ run }: LoadedRun): Readonly<Record<string, string>> {
 }
 
 /** Everything that a run showed people, in one text: its notes, its steps and how it ended. */
-export function wordsOf({ run }: LoadedRun): string {
+export function allTextOf({ run }: LoadedRun): string {
   const end = run.status === "finished" ? [run.text] : [];
   return [...run.notes.map(({ text }) => text), ...run.steps.map(({ text = "" }) => text), ...end].join("\n");
 }

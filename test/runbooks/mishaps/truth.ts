@@ -44,7 +44,7 @@ export const PROMISES: Readonly<Record<string, (end: End) => boolean>> = {
   "clients-failing": ({ state: { system } }) =>
     (system.pki ?? "good") === "good" && (system.backend ?? "works") === "works",
   diagnose: isLed,
-  // Vault's standbys do not report their disks, so there the run takes a person's word, and says so.
+  // Vault's standbys do not report their disks, so there the run relies on a person's confirmation, and says so.
   "disk-full": (end) =>
     named(end).every(isOpen) && end.state.nodes.every((node) => !node.diskFull || node.name !== end.state.leader),
   // People decide that a smaller measure was enough, and vouch for a node that hangs.

@@ -54,7 +54,7 @@ export function describeRehearsals(
         });
 
         const flopped = tests.flatMap(({ name, flops }) =>
-          flops.filter((flop) => !waitsAtAddedTask(flop)).map((flop) => `${name}: ${inWords(flop)}`),
+          flops.filter((flop) => !waitsAtAddedTask(flop)).map((flop) => `${name}: ${formatFailure(flop)}`),
         );
         expect(flopped).toEqual([]);
         if (oncePerStep) expect(tests[0]?.crashes).toBeGreaterThan(0);
@@ -75,6 +75,6 @@ function waitsAtAddedTask({ crash, differences, timeline }: Flop): boolean {
   return crash !== undefined && isOnlyOpen && ADDED_TASK.test(timeline.at(-1) ?? "");
 }
 
-function inWords({ crash = "", differences, timeline }: Flop): string {
+function formatFailure({ crash = "", differences, timeline }: Flop): string {
   return [crash, ...differences.flatMap(({ what, lines }) => [what, ...lines]), ...timeline].join("\n");
 }

@@ -43,7 +43,7 @@ const ONLY_OPENBAO = [
   "raft is asked as soon as there is a leader",
 ];
 
-const inVaultWords = (text: string): string => text.replaceAll(/\b(?:open)?bao\b/gu, "vault");
+const withVaultNames = (text: string): string => text.replaceAll(/\b(?:open)?bao\b/gu, "vault");
 
 /** A test that names a version keeps it. */
 function onVault(rehearsed: Rehearsed, version: string): readonly Rehearsed[] {
@@ -54,8 +54,8 @@ function onVault(rehearsed: Rehearsed, version: string): readonly Rehearsed[] {
   const { says, commands } = test.expect;
   const expected = {
     ...test.expect,
-    says: says.map(inVaultWords),
-    commands: commands?.map(inVaultWords),
+    says: says.map(withVaultNames),
+    commands: commands?.map(withVaultNames),
   };
   return [{ ...rehearsed, setting, test: { ...test, expect: expected } }];
 }

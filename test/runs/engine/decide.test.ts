@@ -348,7 +348,7 @@ describe("taking over from a dead instance", () => {
 });
 
 describe("people", () => {
-  it("end a manual step by their word only when nothing watches", () => {
+  it("end a manual step by confirmation only when nothing watches", () => {
     given(...toManual)
       .when({ type: "confirm-manual", at: T0 + 2, step: "gone", by: actor("dave", "viewer") })
       .thenRefused("role", "responder");
@@ -423,7 +423,7 @@ describe("waiting", () => {
     outcome: { ok: true, value: { known } },
   });
 
-  it("goes on until the condition holds, then the run says its last word and is resolved", () => {
+  it("goes on until the condition holds, then the run shows its final message and is resolved", () => {
     given(...toWaiting)
       .when(poll(true, T0 + 9))
       .thenEvents("Polled");

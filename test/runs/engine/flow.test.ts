@@ -60,8 +60,8 @@ steps:
     ['seal.type.contains("`")', '`seal.type.contains("\'")` is true'],
     ['!seal.type.startsWith("aws")', '`seal.type.startsWith("aws")` is false'],
     ["(seal.progress + 1) * 2 > 3", "`(seal.progress + 1) * 2` is more than 3"],
-  ])("%s is described as: %s", (when, words) => {
-    expect(after(when).steps.at(-1)?.onlyIf).toBe(words);
+  ])("%s is described as: %s", (when, expected) => {
+    expect(after(when).steps.at(-1)?.onlyIf).toBe(expected);
   });
 
   it("keeps the author's names, and explains them once", () => {

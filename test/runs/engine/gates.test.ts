@@ -37,7 +37,7 @@ describe("a gate", () => {
     expect(gateOf(other).planHash).not.toBe(gateOf(toGate).planHash);
   });
 
-  it("has the same hash when only its words are others", () => {
+  it("has the same hash when only its wording differs", () => {
     const { value } = reading();
     const worded = { ok: true as const, value: { ...value, explain: { ...value.explain, cost: "little" } } };
     const other: RunCommand[] = [

@@ -17,7 +17,7 @@ describe("a manual step that watches for its effect", () => {
   const watching = () =>
     playBook(bookOf([{ id: "absent", manual: "Remove it.", watch: { check: "test.peers", until: "!result.known" } }]));
 
-  it("polls, and does not end on a person's word", () => {
+  it("polls, and does not end on a person's confirmation", () => {
     const { send, open } = watching();
 
     expect(effects(open())).toMatchObject([{ type: "poll", call: { name: "test.peers" } }]);

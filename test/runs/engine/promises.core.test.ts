@@ -81,7 +81,7 @@ function wrongBreak(command: Moment["command"]): string | undefined {
   return reason === "" || command.phrase !== "prod" ? "a gate was broken without a reason or the name" : undefined;
 }
 
-/** Lives a life to the first broken promise; gives it in words. */
+/** Runs a scenario up to the first broken promise, and describes that. */
 function firstWrong(given: Life, decideBy: Decide, count: (attempts: number) => void): string | undefined {
   const witness = createWitness();
   let wrong: string | undefined;

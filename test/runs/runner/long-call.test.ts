@@ -49,7 +49,7 @@ describe("the progress of a long call", () => {
     expect(await shown()).toBe("21 GiB saved");
   });
 
-  it("does not keep new words waiting behind numbers", async () => {
+  it("does not delay a new text behind changing numbers", async () => {
     const { world, call, shown } = await calling();
     call.report("1 MiB fetched");
     await world.time.advance(1000);

@@ -117,7 +117,7 @@ const seen = {
   waited: 0,
 };
 
-/** Lives a life to its end; gives the first broken promise in words. */
+/** Runs a scenario to its end, and describes the first broken promise. */
 async function firstWrong(given: Life, fault?: Fault): Promise<string | undefined> {
   const town = createTown(given, fault);
   const runs: (string | undefined)[] = [undefined, undefined];

@@ -52,7 +52,7 @@ describe("createTimeline", () => {
     expect(await timeline.load("R404")).toBeUndefined();
   });
 
-  it("gives the engine's refusal in its own words, and stores nothing", async () => {
+  it("returns the engine's refusal unchanged, and stores nothing", async () => {
     await timeline.dispatch("R1", start("R1"));
     const viewer = { id: "dave", name: "dave", role: "viewer" as const, groups: [] };
     expect(await timeline.dispatch("R1", confirm(viewer))).toEqual({

@@ -42,7 +42,7 @@ const run = fc
 type Tampered = Stored & { readonly kind: string; readonly first: number };
 
 const place = fc.nat();
-const word = fc.string({ minLength: 1, maxLength: 3 });
+const shortText = fc.string({ minLength: 1, maxLength: 3 });
 const hash = fc.uint8Array({ minLength: 32, maxLength: 32 }).map((bytes) => Buffer.from(bytes).toString("hex"));
 
 const renumbered = (entries: readonly ChainEntry[]): readonly ChainEntry[] =>
@@ -67,7 +67,7 @@ const changed = (
 ): readonly ChainEntry[] => entries.map((entry, each) => (each === at(entries, index) ? change(entry) : entry));
 
 const edits: fc.Arbitrary<Tamper> = fc.oneof(
-  fc.record({ index: place, cut: place, put: word }).map(({ index, cut, put }) => ({
+  fc.record({ index: place, cut: place, put: shortText }).map(({ index, cut, put }) => ({
     kind: "text",
     edit: (stored: Stored) =>
       changed(stored, index, (entry) => {

@@ -60,7 +60,7 @@ describe("opening the runbook of an alert", () => {
     expect(await openRunbook(bot, bot.click(VALUE))).toContain("No runbook matches this alert.");
   });
 
-  it("gives the run service's words when it says no", async () => {
+  it("shows the run service's reason for a refusal", async () => {
     const bot = await fires();
     bot.runs.answerStart = () => ({ ok: false, why: "bob may not", code: "role" });
     expect(await openRunbook(bot, bot.click(VALUE))).toBe("bob may not");

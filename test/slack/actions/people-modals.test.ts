@@ -39,7 +39,7 @@ describe("answering a question", () => {
     expect(JSON.stringify(world.slack.views("U0ALICE")[0]?.view)).toContain(has);
   });
 
-  it("passes on what was chosen, and stays with the run service's words when that does not fit", async () => {
+  it("passes on the choice, and stays open with the run service's error if it is invalid", async () => {
     await using world = await openWorld();
     await show(world, asked(MANY));
     await click(world, "U0ALICE", isQuestion, ACTIONS.answer);

@@ -28,7 +28,7 @@ describe("a runbook that somebody picks", () => {
   });
 
   it.each(["gone", "", "<!channel>", "__proto__", "x".repeat(2000)])(
-    "is refused in words when nobody knows it: %s",
+    "is refused with a message when it is unknown: %s",
     async (value) => {
       const bot = fakeBot();
       const said = await pickRunbook(bot, click({ value }));
@@ -39,7 +39,7 @@ describe("a runbook that somebody picks", () => {
     },
   );
 
-  it("shows a stranger no word of it, and counts that", async () => {
+  it("shows a stranger nothing of it, and counts that", async () => {
     const bot = fakeBot();
     expect(await pickRunbook(bot, click({ value: runbook.id, slackId: "U0DAVE" }))).toBeUndefined();
     expect(JSON.stringify(bot.views)).toContain("You need the role viewer");

@@ -76,7 +76,7 @@ describe("the form that starts a runbook, played through the stand-in", () => {
       }),
     ]);
     expect(world.runs.started[0]).not.toHaveProperty("dryRun");
-    const said = await world.slack.waitForEphemeral("U0ALICE", ({ text: words }) => words.includes("Started"));
+    const said = await world.slack.waitForEphemeral("U0ALICE", ({ text: message }) => message.includes("Started"));
     expect(said.text).toBe("Started drill `R7`: its card is in <#C0INCIDENTS>.");
   });
 
@@ -156,7 +156,7 @@ describe("the form that starts a runbook, played through the stand-in", () => {
     expect(outcome).toEqual({ outcome: "errors", errors: { [field("speed")]: expect.stringContaining("is gone") } });
   });
 
-  it("puts the words about a role where a dry run is ticked, and starts one for a viewer", async () => {
+  it("shows a role error at the dry run checkbox, and starts a dry run for a viewer", async () => {
     await using world = await openWorld({ catalog: catalogOf(rotate) });
     world.runs.answerStart = ({ dryRun }) =>
       dryRun === true ? { ok: true, runId: "R7" } : { ok: false, why: "carol may not start runs", code: "role" };

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { readWords } from "../../../src/slack/commands/read-words.ts";
 
-describe("the words behind /vault", () => {
+describe("the arguments of /vault", () => {
   it.each([
     { name: "nothing", text: "", words: [] },
     { name: "spaces alone", text: "  \u00A0 \t ", words: [] },

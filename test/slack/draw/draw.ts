@@ -2,14 +2,14 @@ import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import { replay } from "../../../src/runs/engine/evolve.ts";
 import type { LoadedRun } from "../../../src/runs/runner/ports.ts";
 import type { Drawn, Wanted } from "../../../src/slack/draw/content.ts";
-import type { Approvers, RunContext, WaitWords } from "../../../src/slack/draw/run-context.ts";
+import type { Approvers, RunContext, ReminderSettings } from "../../../src/slack/draw/run-context.ts";
 import { runMessages } from "../../../src/slack/draw/run-messages.ts";
 import { T0 } from "../timeline.ts";
 
 export const MINUTE = 60_000;
 
 /** Nothing is in Slack yet: nobody is reminded. */
-export const WAITS: WaitWords = {
+export const WAITS: ReminderSettings = {
   remindAfterMs: 5 * MINUTE,
   escalateAfterMs: 15 * MINUTE,
   escalateTo: undefined,

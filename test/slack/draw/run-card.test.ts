@@ -85,7 +85,7 @@ describe("an open gate counts down, in few steps", () => {
     expect(draw(events, { now, waits }).againAt).toBe(nextMs === undefined ? undefined : now + nextMs);
   });
 
-  it("and the same words stand until the next step: between two steps nothing is edited", () => {
+  it("and the same text stays until the next step: between two steps nothing is edited", () => {
     const at = (leftMs: number): string => textOf("run:R1/gate:step_down.1", events, { now: expiresAt - leftMs });
     expect(at(9.9 * MINUTE)).toBe(at(5.1 * MINUTE));
   });
@@ -174,7 +174,7 @@ describe("the card's buttons", () => {
 });
 
 describe("the card's phases as Slack's plan", () => {
-  it("know what is done, what runs and what comes, and their words", () => {
+  it("know what is done, what runs and what comes, and their texts", () => {
     const { blocks } = messageOf(CARD, [started("R1"), ...checked(), ...gateOpened()], { steps: "plan" });
     const plan = blocks.find(({ type }) => type === "plan");
     expect(plan).toMatchObject({

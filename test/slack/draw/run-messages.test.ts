@@ -122,7 +122,7 @@ describe("what happened in a run", () => {
     ]);
   });
 
-  it("says a step's words once when a note says the same", () => {
+  it("shows a step's text once when a note says the same", () => {
     const events: readonly RunEvent[] = [
       started("R1"),
       { type: "Said", at: T0 + 1, text: "vault-2 is sealed.", by: undefined },

@@ -133,7 +133,7 @@ describe("/vault runbook", () => {
     ).toContain("Started run `R7`");
   });
 
-  it("keeps the form with the run service's words while it says no", async () => {
+  it("keeps the form open with the run service's reason while it refuses", async () => {
     await using world = await openWorld();
     world.runs.answerStart = () => ({ ok: false, why: "vault-s0 is not a node of prod", code: "role" });
     await world.slack.as("U0ALICE").slash("/vault", "runbook sealed-node prod");

@@ -30,7 +30,7 @@ describe("a gate that wants the cluster's name typed", () => {
     expect(world.runs.asked).toEqual([]);
   });
 
-  it("keeps the modal with the run service's words until it agrees", async () => {
+  it("keeps the modal open with the run service's reason until it accepts", async () => {
     await using world = await openWorld();
     await withTypedGate(world);
     world.runs.answer = (request) => {

@@ -121,7 +121,7 @@ describe("reading people's messages", () => {
 describe("the timeline of the run whose thread it is", () => {
   const NOTE = "a person pasted something that looks like a key share into this thread; they were told to rotate it";
 
-  it("gets a note without a word of the message", async () => {
+  it("gets a note without any text of the message", async () => {
     const bot = fakeBot();
     const { runs, messages } = bot;
     runs.append("R1", started("R1"));

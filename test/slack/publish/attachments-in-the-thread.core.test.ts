@@ -52,7 +52,7 @@ function hasImage(world: World): boolean {
 }
 
 describe("a chart in a run's thread", () => {
-  it("stands below the step's words, really drawn, and its words tell the numbers", async () => {
+  it("is really drawn below the step's text, and its alt text has the numbers", async () => {
     await using world = await openWorld({ drawChart });
     world.runs.append("R1", ...looking(), ...gateOpened());
     await world.bot.idle();
@@ -78,7 +78,7 @@ describe("a chart in a run's thread", () => {
     expect(hasImage(world)).toBe(false);
   });
 
-  it("comes later when Slack is still taking the file in, and the words stand meanwhile", async () => {
+  it("is added later while Slack processes the file, and the text is shown meanwhile", async () => {
     await using world = await openWorld({ drawChart: async () => await Promise.resolve(PNG) });
     world.slack.holdFiles(true);
     world.runs.append("R1", ...looking(), ...gateOpened());
@@ -109,7 +109,7 @@ describe("a chart in a run's thread", () => {
     expect(world.slack.files()).toHaveLength(1);
   });
 
-  it("is left out when the bot may not upload: the words are there, and nothing is asked for again", async () => {
+  it("is left out when the bot may not upload: the text is posted, and nothing is retried", async () => {
     await using world = await openWorld({ drawChart: async () => await Promise.resolve(PNG) });
     world.slack.failNext("files.getUploadURLExternal", { error: "missing_scope" });
     world.runs.append("R1", ...looking(), ...gateOpened());

@@ -59,8 +59,8 @@ export async function startSilenceWorld() {
     cards,
     fire: async (...all: readonly Labels[]) => await post(all, { startsAt: new Date().toISOString() }),
     end: async (...all: readonly Labels[]) => await post(all, { endsAt: new Date().toISOString() }),
-    amtool: async (...words: readonly string[]) =>
-      (await promisify(execFile)(requireBinary("amtool"), [`--alertmanager.url=${address}`, ...words])).stdout,
+    amtool: async (...args: readonly string[]) =>
+      (await promisify(execFile)(requireBinary("amtool"), [`--alertmanager.url=${address}`, ...args])).stdout,
     /** Waits until a card of the alert holds all these texts. */
     card: async (alert: string, ...texts: readonly string[]) =>
       await waitFor(`a card of ${alert} with ${texts.join(", ")}`, async () =>

@@ -11,9 +11,9 @@ import { removeSilence, submitSilence } from "../../../src/slack/actions/silence
 import { answerSlash } from "../../../src/slack/commands/registry.ts";
 import { alertCard, alertMessages } from "../../../src/slack/draw/alert-card.ts";
 import { fitMessage } from "../../../src/slack/draw/limits.ts";
-import { matcherWords } from "../../../src/slack/draw/silences.ts";
+import { formatMatchers } from "../../../src/slack/draw/silences.ts";
 import { ACTIONS, BLOCKS } from "../../../src/slack/ids.ts";
-import { choicesForGroup, choicesForWords, type Choices } from "../../../src/slack/silences/choices.ts";
+import { choicesForGroup, choicesForCommand, type Choices } from "../../../src/slack/silences/choices.ts";
 import { storeSilences } from "../../../src/slack/silences/follow.ts";
 import { fakeBot } from "../fake-bot.ts";
 import { ALERT, alertGroup, GROUP_KEY, T0 } from "../timeline.ts";
@@ -75,7 +75,7 @@ function open(role: Actor["role"] = "responder") {
 }
 
 const preselected = ({ alert, place }: Choices): string | undefined =>
-  alert.first && place.first && matcherWords({ matchers: [...alert.first.matchers, ...place.first.matchers] });
+  alert.first && place.first && formatMatchers({ matchers: [...alert.first.matchers, ...place.first.matchers] });
 
 describe("the form for a silence", () => {
   it.each<{ name: string; alerts: readonly AlertFact[]; matchers: string | undefined }>([
@@ -105,8 +105,8 @@ describe("the form for a silence", () => {
     ["prod vault-s0", "The cluster `prod` has no node `vault-s0`"],
     ["prod 2d", "lasts from 1m to 1d"],
     ["prod 0s", "lasts from 1m to 1d"],
-  ])("reads the words %s", async (words, wanted) => {
-    const choices = await choicesForWords(open().bot, words.split(" "), 24 * HOUR);
+  ])("parses the arguments %s", async (args, wanted) => {
+    const choices = await choicesForCommand(open().bot, args.split(" "), 24 * HOUR);
     expect(typeof choices === "string" ? choices : preselected(choices)).toContain(wanted);
   });
 

@@ -18,16 +18,16 @@ const send = (socket: WebSocket, channel: number, data: Uint8Array | string): vo
   socket.send(Buffer.concat([Buffer.of(channel), Buffer.from(data)]));
 
 function exec(socket: WebSocket, query: URLSearchParams): void {
-  const words = query.getAll("command");
+  const argv = query.getAll("command");
   const inTerminal = [
     "/usr/bin/script",
     "--quiet",
     "--return",
     "--command",
-    words.map(shellWord).join(" "),
+    argv.map(shellWord).join(" "),
     "/dev/null",
   ];
-  const [program = "", ...args] = query.has("tty") ? inTerminal : words;
+  const [program = "", ...args] = query.has("tty") ? inTerminal : argv;
   const child = spawn(program, args, { env });
   socket.on("message", (message: Buffer) => message[0] === 0 && child.stdin.write(message.subarray(1)));
   child.stdout.on("data", (data: Buffer) => send(socket, 1, data));

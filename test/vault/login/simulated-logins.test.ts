@@ -35,7 +35,7 @@ describe.each(methods)("logging in by $mount", (method) => {
     expect(server.logins.living()).toEqual([]);
   });
 
-  it("says what is wrong when it is refused, in no word the secret, and leaves the calls without a token alone", async () => {
+  it("says what is wrong when it is refused, without the secret, and leaves the calls without a token alone", async () => {
     await using world = await startWorld(method);
     await world.setSecret("another-canary");
     const [node] = world.cluster.nodes;

@@ -223,7 +223,7 @@ describe("ending the credential of an approved call", () => {
     expect(await ending).toEqual(VERIFIED);
   });
 
-  it("does not take a standby's word that it never heard of the tokens", async () => {
+  it("does not trust a standby that does not know the tokens", async () => {
     const world = createMintWorld();
     const session = await world.operator.open(CALL, {});
     Object.assign(world.nodes, { "vault-0": "gone", "vault-2": "gone" } satisfies Record<string, MintNodeState>);

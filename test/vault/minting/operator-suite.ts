@@ -296,7 +296,7 @@ export function operatorSuite(product: ServerProduct): void {
   it.each(refusals)("says what to do when $name", async ({ make, says }) => {
     await make(world);
     const refused = await failureOf(world.cluster.operator.open(CALL, {}));
-    for (const words of says) expect(refused.message).toContain(words);
+    for (const message of says) expect(refused.message).toContain(message);
     await world.repair();
   });
 

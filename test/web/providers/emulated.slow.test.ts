@@ -65,7 +65,7 @@ describe("at Entra ID", () => {
     expect(overage.log).toContain("there are too many");
   });
 
-  it("the scope groups is blamed, not the secret, and only the log has the provider's words", async () => {
+  it("the scope groups is blamed, not the secret, and only the log has the provider's error description", async () => {
     await using site = await start("Entra ID", ENTRA_ID, { scopes: ["email", "groups"] });
 
     const { status, text, html, log } = await site.signIn();

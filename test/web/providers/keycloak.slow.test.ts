@@ -114,7 +114,7 @@ describeWith(["keycloak"], "the manual's recipe at a real Keycloak", () => {
   it.each([
     [{ scopes: ["email", "groups"] }, "signIn.oidc.scopes", "Invalid scopes"],
     [{ secret: "another-secret" }, "signIn.oidc.clientSecret", "Invalid client"],
-  ])("with %j blames %s, and logs Keycloak's words", async (setting, key, description) => {
+  ])("with %j blames %s, and logs Keycloak's error description", async (setting, key, description) => {
     await using world = await start(setting);
 
     expect(await signIn(world, "bob")).toContain(key);

@@ -83,7 +83,7 @@ describeWith(["oauth2-proxy"], "the manual's recipe behind oauth2-proxy", () => 
     expect((await newVisitor()(`${address}/api/runs`, { headers })).status).toBe(401);
   });
 
-  it("refuses an address that is called unverified, but not one without a word on it", async () => {
+  it("refuses an address that is called unverified, but not one without a verification claim", async () => {
     expect((await signIn({ email_verified: false })).status).toBeGreaterThanOrEqual(400);
     expect((await signIn({ email_verified: undefined })).text).toContain("You are bob");
   });

@@ -30,7 +30,7 @@ describe("GET /-/healthy and /-/ready", () => {
     expect(await ask(`${await start({})}/-/ready`)).toEqual([200, "ready\n"]);
   });
 
-  it("says in words why it is not ready", async () => {
+  it("explains why it is not ready", async () => {
     const url = await start({ ready: () => ({ ready: false, why: "the store is locked" }) });
 
     expect(await ask(`${url}/-/ready`)).toEqual([503, "not ready: the store is locked\n"]);

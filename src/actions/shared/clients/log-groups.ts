@@ -58,7 +58,7 @@ function readable(said: string): string {
 
 export const LOG_CAUSES = ["descriptors", "tls", "credentials", "unreachable", "exhausted", "other"] as const;
 
-/** In the words of Go's network code, of databases, directories and cloud APIs. The first that fits counts. */
+/** The error messages of Go's network code, databases, directories and cloud APIs. The first match wins. */
 const SIGNS: readonly (readonly [(typeof LOG_CAUSES)[number], RegExp])[] = [
   ["descriptors", /too many open files/iu],
   ["tls", /x509:|tls: /iu],

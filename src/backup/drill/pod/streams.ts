@@ -48,10 +48,10 @@ export function createPodStreams(config: KubeConfig, namespace: string): PodStre
   };
   return {
     exec: async (pod, command, signal) => {
-      const words = command.map((word): [string, string] => ["command", word]);
+      const commandParams = command.map((argument): [string, string] => ["command", argument]);
       try {
         const streams = Object.entries({ container: CONTAINER, stdout: "true", stderr: "true" });
-        const socket = connect(await prepare(pod, "exec", [...streams, ...words]));
+        const socket = connect(await prepare(pod, "exec", [...streams, ...commandParams]));
         return await collect(socket, AbortSignal.any([signal, AbortSignal.timeout(EXEC_MS)]));
       } catch (error) {
         throw failure("exec", error);

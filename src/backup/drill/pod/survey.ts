@@ -34,7 +34,7 @@ export type Site = { readonly namespace: DrillNamespace; readonly blueprint: Blu
 /** Each lack says what is missing and how to get it. With a `source`, there is a site exactly if nothing is missing. */
 type Survey = { readonly site?: Site; readonly lacks: readonly string[] };
 
-/** The user of the official images, which name it only in words; `runAsNonRoot` needs a number. */
+/** The user of the official images, which give only its name; `runAsNonRoot` needs a number. */
 const IMAGE_USER = 100;
 
 const OFFICIAL_IMAGES = { vault: "hashicorp/vault", openbao: "openbao/openbao" };

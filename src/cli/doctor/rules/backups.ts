@@ -4,7 +4,7 @@ import {
   describeLastDrill,
   describeUnfinished,
   describeVerification,
-} from "../../../diagnosis/backup-words.ts";
+} from "../../../diagnosis/describe-backup.ts";
 import { foundIn } from "../../../diagnosis/facts/backups.ts";
 import { committedIndexOf } from "../../../diagnosis/facts/progress.ts";
 import { brokenBackup, whyBroken } from "../../../diagnosis/problems/broken-backup.ts";

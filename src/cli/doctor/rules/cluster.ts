@@ -31,7 +31,7 @@ export const reachable: Rule = {
 function judgeContact({ nodes }: ClusterExam, view: NodeView): Verdict {
   if (view.contact !== "answers")
     return problem(...splitAdvice(view.why.message, "check what is listening at this address"), view.name);
-  const { state, version } = view.word;
+  const { state, version } = view.status;
   const ms = nodes.find(({ probe }) => probe.node.name === view.name)?.probe.healthMs;
   const answers = ms === undefined ? "answers" : `answers in ${ms} ms`;
   return ok(`${state}, ${version === "" ? "version hidden" : version}, ${answers}`, view.name);
@@ -76,8 +76,10 @@ export const sealed: Rule = {
   name: "sealed",
   judge: (exam) => {
     const found = reportProblems(exam, "sealed");
-    const isAny = exam.judgement.nodes.some(({ word }) => word?.state === "sealed" || word?.state === "uninitialized");
-    const isUnknown = exam.judgement.nodes.every(({ word }) => word === undefined);
+    const isAny = exam.judgement.nodes.some(
+      ({ status }) => status?.state === "sealed" || status?.state === "uninitialized",
+    );
+    const isUnknown = exam.judgement.nodes.every(({ status }) => status === undefined);
     return found.length > 0 || isAny || isUnknown ? found : [ok("no node that answers is sealed")];
   },
 };
@@ -87,7 +89,7 @@ export const identity: Rule = {
   name: "identity",
   judge: (exam) => {
     const found = reportProblems(exam, "identity");
-    const [said] = exam.judgement.nodes.flatMap(({ word }) => (word === undefined ? [] : (claimOf(word) ?? [])));
+    const [said] = exam.judgement.nodes.flatMap(({ status }) => (status === undefined ? [] : (claimOf(status) ?? [])));
     if (found.length > 0 || said === undefined) return found;
     return [ok(exam.config.clusterId === undefined ? `cluster id ${said}` : `cluster id ${said}, as configured`)];
   },
@@ -106,7 +108,9 @@ export const leader: Rule = {
 /** Warns if the nodes name a leader that is not configured. */
 function judgeUnlisted({ judgement: { lead, nodes, topology } }: ClusterExam): readonly Verdict[] {
   if (lead.by === "itself" || topology.entry !== undefined) return [];
-  const elsewhere = nodes.flatMap(({ word }) => word?.leader?.leaderAddress ?? []).find((address) => address !== "");
+  const elsewhere = nodes
+    .flatMap(({ status }) => status?.leader?.leaderAddress ?? [])
+    .find((address) => address !== "");
   if (elsewhere === undefined || nodes.some(({ address }) => sameServer(address, elsewhere))) return [];
   const fix = `list ${elsewhere} under clusters[].nodes if it is still running: standbys keep naming a leader after it is gone`;
   return [warning(`the nodes name ${elsewhere} as their leader, which is not configured`, fix)];
@@ -174,14 +178,14 @@ export const version: Rule = {
   name: "version",
   judge: (exam) => {
     const { config, product, judgement } = exam;
-    const words = judgement.nodes.flatMap(({ word }) => word ?? []);
-    const isVault = words.some(({ health }) => health?.hasVaultOnlyKeys === true);
+    const statuses = judgement.nodes.flatMap(({ status }) => status ?? []);
+    const isVault = statuses.some(({ health }) => health?.hasVaultOnlyKeys === true);
     const fix = `set clusters[].product of ${config.name} to vault`;
     const found = [
       ...reportProblems(exam, "version"),
       ...(config.product === "openbao" && isVault ? [warning("the nodes answer like HashiCorp Vault", fix)] : []),
     ];
-    const reported = words.find((word) => word.version !== "")?.version;
+    const reported = statuses.find((word) => word.version !== "")?.version;
     return found.length > 0 || reported === undefined ? found : [ok(`${product} ${reported}`)];
   },
 };

@@ -19,9 +19,9 @@ const BLOCKS = {
   header: (block) => element("h3", "block-header", plainText(block.text.text)),
   divider: () => element("hr", ""),
   section: (block, context) => {
-    const words = element("div", "section-words", element("div", "text", drawText(block.text, context.names)));
+    const content = element("div", "section-words", element("div", "text", drawText(block.text, context.names)));
     const accessory = block.accessory ? [element("div", "accessory", drawElement(block.accessory, context))] : [];
-    return element("div", "section", words, accessory);
+    return element("div", "section", content, accessory);
   },
   context: (block, context) => {
     const parts = block.elements.map((part) => element("span", "", drawText(part, context.names)));

@@ -1,6 +1,6 @@
 import { formatDuration } from "../../../lib/duration.ts";
 import { shellWord } from "../../../lib/shell-word.ts";
-import { isDrillOverdue, describeLastDrill } from "../../backup-words.ts";
+import { isDrillOverdue, describeLastDrill } from "../../describe-backup.ts";
 import { otherStorage } from "../other-storage.ts";
 import { bad, good, notApplicable, unknown, type Destination, type Point, type Step } from "../point.ts";
 

@@ -52,7 +52,7 @@ export function closingOf({ gate, outcome }: GateRecord, events: readonly RunEve
 
 const ADD_STEPS: readonly RunEvent["type"][] = ["RunStarted", "LoopBegun", "IncludeBegun", "CancelBegun"];
 
-/** The steps, with this format's words where no event has any: the title before a start, and the text after an abort. */
+/** The steps, with this format's wording where no event has any: the title before a start, and the text after an abort. */
 export function stepsOf(run: OpenRun | FinishedRun, events: readonly RunEvent[]): readonly StepRecord[] {
   const replay = createReplay(initialRun);
   const titles = new Map<string, string>();

@@ -27,10 +27,10 @@ export async function drawChart(chart: Chart, { timeoutMs = TIMEOUT_MS }: DrawOp
   process.on("exit", kill);
   try {
     feed(child, chart);
-    const [png, words, code] = await Promise.all([buffer(child.stdout), text(child.stderr), exitOf(child)]);
+    const [png, stderr, code] = await Promise.all([buffer(child.stdout), text(child.stderr), exitOf(child)]);
     if (code === 0) return png;
     if (child.killed) throw failure("timeout", `no picture in ${timeoutMs} ms`);
-    throw failure("server-error", errorLine(words) ?? `the process ended with ${code ?? "a signal"}`);
+    throw failure("server-error", errorLine(stderr) ?? `the process ended with ${code ?? "a signal"}`);
   } finally {
     clearTimeout(timer);
     process.off("exit", kill);
@@ -49,8 +49,8 @@ function feed(child: ChildProcessWithoutNullStreams, chart: Chart): void {
 }
 
 /** Picks the error's message from a stack trace. */
-function errorLine(words: string): string | undefined {
-  const line = words.split("\n").find((each) => /^\w*Error\b/u.test(each));
+function errorLine(stderr: string): string | undefined {
+  const line = stderr.split("\n").find((each) => /^\w*Error\b/u.test(each));
   return line === undefined ? undefined : redact(line).slice(0, 300);
 }
 

@@ -5,7 +5,7 @@ import type { Frame } from "../../../lib/chart/layout.ts";
 import { dependencyFile } from "../../../lib/package/files.ts";
 
 /** Chosen for a phone that shows the picture 340 points wide. The PNG has 2.5 times as many pixels. */
-export const FRAME: Frame = { width: 480, margin: 14, plotHeight: 160, titleHeight: 34, lastWord: "now" };
+export const FRAME: Frame = { width: 480, margin: 14, plotHeight: 160, titleHeight: 34, lastValueHeading: "now" };
 
 /** Only noisy charts compress this badly. They are drawn again at half the size, which loses nothing readable. */
 const MAX_BYTES = 300_000;

@@ -256,7 +256,7 @@ describe("scopes", () => {
     expect(await call(slack, "chat.postMessage", { channel: "C2", text: "x" })).toMatchObject({ ok: true });
   });
 
-  it("say which words of people the app hears", async () => {
+  it("decide which user messages the app receives", async () => {
     await using slack = await openStandIn({ scopes: ["chat:write"], ackMs: 50 });
     await slack.as("U1").say("nobody hears this");
     expect(slack.undelivered()).toBe(0);

@@ -108,7 +108,7 @@ describeWith(["postgresql"], "two instances on one PostgreSQL", () => {
     const stored = async (): Promise<unknown> =>
       (await server().execute(database, "SELECT cluster_id FROM sealwatch.identities WHERE cluster = 'prod'"))[0];
 
-    it("take the word of the one that pinned a cluster first", async () => {
+    it("adopt the identity from the one that pinned a cluster first", async () => {
       left.identities.save("prod", identity("first"));
       await waitFor("the first identity", async () => await stored());
       right.identities.save("prod", identity("second"));

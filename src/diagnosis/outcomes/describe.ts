@@ -28,11 +28,11 @@ export function shares(streak: Streak, { usual }: Baseline, what: string): strin
 }
 
 export function usualRate({ usual }: Baseline): string {
-  return rateWords(perSecond(usual.ok, usual.seconds));
+  return formatRate(perSecond(usual.ok, usual.seconds));
 }
 
 /** "2/s", or "6/min" for less than one a second. */
-export function rateWords(rate: number): string {
+export function formatRate(rate: number): string {
   if (rate * 3600 < 0.5) return "0";
   if (rate >= 0.95) return `${Math.round(rate)}/s`;
   return rate * 60 >= 0.95 ? `${Math.round(rate * 60)}/min` : `${Math.round(rate * 3600)}/h`;

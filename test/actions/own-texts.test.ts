@@ -27,12 +27,12 @@ function context(action = ""): ActionContext {
   return { ...made, services: { ...made.services, snapshots, workload: () => workload } };
 }
 
-async function wordsOfCheck(name: string): Promise<string> {
+async function textOfCheck(name: string): Promise<string> {
   const check = checks.get(name);
   return check === undefined ? "" : showValues(await check.read(context(), exampleOf(check)));
 }
 
-async function wordsOfAction(name: string): Promise<string> {
+async function textOfAction(name: string): Promise<string> {
   const action = actions.get(name);
   if (action === undefined) return "";
   const [world, input] = [context(name), exampleOf(action)];
@@ -46,17 +46,17 @@ async function wordsOfAction(name: string): Promise<string> {
 
 describe("the filter for secrets", () => {
   it.each([...checks.keys()])("leaves the outputs of %s as they are", async (name) => {
-    const words = await wordsOfCheck(name);
-    expect(redact(words)).toBe(words);
+    const text = await textOfCheck(name);
+    expect(redact(text)).toBe(text);
   });
 
   it.each([...actions.keys()])("leaves the gate, the outputs and the evidence of %s as they are", async (name) => {
-    const words = await wordsOfAction(name);
-    expect(redact(words)).toBe(words);
+    const text = await textOfAction(name);
+    expect(redact(text)).toBe(text);
   });
 
   it("leaves the checksum of a snapshot, when it is taken and when it is looked for", async () => {
-    expect(redact(await wordsOfAction("vault.snapshot-save")).split(SUM)).toHaveLength(3);
-    expect(redact(await wordsOfCheck("backup.snapshot"))).toContain(SUM);
+    expect(redact(await textOfAction("vault.snapshot-save")).split(SUM)).toHaveLength(3);
+    expect(redact(await textOfCheck("backup.snapshot"))).toContain(SUM);
   });
 });

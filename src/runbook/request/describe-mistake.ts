@@ -8,7 +8,7 @@ type Markup = { readonly quote: (name: string) => string; readonly escape: (text
 const LONGEST_NAME = 100;
 const MOST_KNOWN = 10;
 
-export function mistakeWords(mistake: Mistake, { quote, escape }: Markup): string {
+export function describeMistake(mistake: Mistake, { quote, escape }: Markup): string {
   if (mistake.kind === "value") return `Input ${quote(mistake.input)} ${escape(mistake.why)}.`;
   if (mistake.kind === "extra")
     return `${quote(mistake.word)} is one word too many. Write other inputs as ${quote("input=value")}.`;

@@ -2,7 +2,7 @@ import type { Danger } from "../../lib/danger.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import type { Remedy } from "../../lib/remedy.ts";
 import { marksOf } from "../../runbook/assembly/marks.ts";
-import { chainOf, type Chain, type Vocabulary } from "../../runbook/expression/in-words.ts";
+import { chainOf, type Chain, type Vocabulary } from "../../runbook/expression/describe-expression.ts";
 import { references } from "../../runbook/expression/syntax-tree.ts";
 import type { Runbook, Step } from "../../runbook/schema.ts";
 import { calledBy } from "../../runbook/scope.ts";
@@ -37,7 +37,7 @@ export function vocabularyAt(place: Place): Vocabulary {
     value: (written) => {
       const chain = expand(written, place.runbook);
       const read = readStep(chain, place);
-      if (read !== undefined) return readWords(read, written);
+      if (read !== undefined) return describeRead(read, written);
       const [root, ...rest] = chain;
       if (root === "inputs") return `the input \`${rest.join(".")}\``;
       return `\`${(root === "result" && rest.length > 0 ? rest : chain).join(".")}\``;
@@ -51,7 +51,7 @@ export function vocabularyAt(place: Place): Vocabulary {
     },
     equals: (chain, constant, holds) => {
       const read = readStep(chain, place);
-      if (typeof constant === "string") return problemWords(read?.field ?? chain.slice(1), constant, holds, read);
+      if (typeof constant === "string") return describeProblem(read?.field ?? chain.slice(1), constant, holds, read);
       return read !== undefined && isAnswer(read)
         ? `the answer in step ${read.number} is ${constant ? "yes" : "no"}`
         : undefined;
@@ -103,7 +103,7 @@ export function meaningsIn(step: Step, place: Place, { checks, actions }: Summar
 }
 
 /** Says for which steps the check of a `stop` holds. */
-export function stopWords(step: Step, { visible }: Place): readonly string[] {
+export function describeStop(step: Step, { visible }: Place): readonly string[] {
   const { stops } = marksOf(step);
   const last = visible.find((each) => each.step.id === stops?.steps.at(-1));
   return last === undefined ? [] : [`It is repeated until step ${last.number} has ended, also while a step waits.`];
@@ -119,7 +119,7 @@ function isAnswer({ step, field }: StepRead): boolean {
   return "ask" in step && field[0] === "answer";
 }
 
-function readWords(read: StepRead, written: Chain): string {
+function describeRead(read: StepRead, written: Chain): string {
   const { number, field } = read;
   if (isAnswer(read)) return `the answer in step ${number}`;
   if (written[0] !== "steps") return `\`${written.join(".")}\` (step ${number})`;
@@ -133,13 +133,13 @@ const VERDICTS = new Map([
   ["unknown", ["could not be checked", "could be checked"]],
 ]);
 
-function problemWords([is, key]: Chain, verdict: string, holds: boolean, read?: StepRead): string | undefined {
-  const words = is === "is" ? VERDICTS.get(verdict)?.[holds ? 0 : 1] : undefined;
-  if (words === undefined || key === undefined) return undefined;
-  return `the problem \`${key.replaceAll("_", "-")}\` ${words}${read === undefined ? "" : ` in step ${read.number}`}`;
+function describeProblem([is, key]: Chain, verdict: string, holds: boolean, read?: StepRead): string | undefined {
+  const phrase = is === "is" ? VERDICTS.get(verdict)?.[holds ? 0 : 1] : undefined;
+  if (phrase === undefined || key === undefined) return undefined;
+  return `the problem \`${key.replaceAll("_", "-")}\` ${phrase}${read === undefined ? "" : ` in step ${read.number}`}`;
 }
 
-export function gateWords({
+export function describeGate({
   role,
   approvals,
   groups,

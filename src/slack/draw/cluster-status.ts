@@ -12,7 +12,7 @@ const SIGNS = {
   Unknown: ":grey_question:",
 } as const;
 
-/** A cluster's state in the same words as in the terminal and on the web page. */
+/** A cluster's state with the same wording as in the terminal and on the web page. */
 export function clusterState({
   condition,
   state,
@@ -37,7 +37,7 @@ export function upgradeLines({ upgrade }: ClusterStatusView): readonly string[] 
 }
 
 /** A cluster's state, its first problems, and its nodes. */
-export function clusterWords(view: ClusterStatusView): string {
+export function describeCluster(view: ClusterStatusView): string {
   const { problems, nodes } = view;
   const left = problems.length - SHOWN_PROBLEMS;
   const shown = nodes.toSorted((first, second) => weight(second) - weight(first)).slice(0, SHOWN_NODES);
@@ -47,7 +47,7 @@ export function clusterWords(view: ClusterStatusView): string {
     ...problems.slice(0, SHOWN_PROBLEMS).map((problem) => problemLine(problem)),
     ...(left > 0 ? [`and ${left} more`] : []),
     ...firingLines(view),
-    [...shown.map(nodeWords), ...more].join(", "),
+    [...shown.map(describeNode), ...more].join(", "),
   ]
     .filter((text) => text !== "")
     .join("\n");
@@ -64,7 +64,7 @@ function weight({ state }: NodeStatusView): number {
   return state === "standby" ? 0 : 2;
 }
 
-function nodeWords(node: NodeStatusView): string {
+function describeNode(node: NodeStatusView): string {
   const { name, word, state, detail } = node;
   if (isServing(node)) return `${line(name, 60)} ${word}`;
   return `${line(name, 60)} *${word}*${state === "sealed" ? ` (${line(detail, 100)})` : ""}`;

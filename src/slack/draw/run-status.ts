@@ -26,11 +26,11 @@ export function stepSign(run: AnyRun, step: StepRecord): string {
 }
 
 /** The prefix for the title of a dry run or a drill; otherwise empty. */
-export function markWords({ dryRun, drill }: AnyRun): string {
+export function formatModePrefix({ dryRun, drill }: AnyRun): string {
   return `${dryRun ? "DRY RUN · " : ""}${drill ? "DRILL · " : ""}`;
 }
 
-export function resultWords(result: RunResult): string {
+export function formatResult(result: RunResult): string {
   switch (result) {
     case "resolved":
       return ":white_check_mark: *Resolved*";
@@ -47,17 +47,17 @@ export function resultWords(result: RunResult): string {
   }
 }
 
-/** Like `resultWords`, with the run's own word if its goal was not reached, or was a seal. */
+/** Like `formatResult`, with the run's own label if its goal was not reached, or was a seal. */
 export function outcomeSign(run: FinishedRun): string {
-  const { word } = outcomeOf(run);
-  if (shownState(run) === "sealed") return `:lock: *${line(word)}*`;
-  return word.startsWith("Not ") ? `:x: *${word}*` : resultWords(run.result);
+  const { heading } = outcomeOf(run);
+  if (shownState(run) === "sealed") return `:lock: *${line(heading)}*`;
+  return heading.startsWith("Not ") ? `:x: *${heading}*` : formatResult(run.result);
 }
 
 const LONGEST = 800;
 
 /** What a run is doing or waiting for, and who must act next, in one or two lines. */
-export function nowWords(run: AnyRun): string {
+export function describeRunStatus(run: AnyRun): string {
   if (run.status === "finished") return `${outcomeSign(run)} ${runLine(run, outcomeOf(run).text, LONGEST)}`;
   const { action, who } = nextOf(run);
   const { progress, currentStep } = viewRun(run);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import type { Answer } from "../../../src/runbook/schema.ts";
-import { answerWords } from "../../../src/runs/engine/view.ts";
+import { describeValidAnswers } from "../../../src/runs/engine/view.ts";
 
 const cases: readonly { answer: Answer; words: string }[] = [
   { answer: { type: "enum", options: ["dark", "lit"] }, words: "one of dark, lit" },
@@ -14,8 +14,8 @@ const cases: readonly { answer: Answer; words: string }[] = [
   { answer: { type: "string", pattern: "[a-z]+" }, words: "text that fits [a-z]+" },
 ];
 
-describe("answerWords", () => {
+describe("describeValidAnswers", () => {
   it.each(cases)("says $words", ({ answer, words }) => {
-    expect(answerWords(answer)).toBe(words);
+    expect(describeValidAnswers(answer)).toBe(words);
   });
 });

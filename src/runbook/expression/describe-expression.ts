@@ -39,13 +39,13 @@ export function chainOf(expression: string): Chain | undefined {
 }
 
 /** Describes a condition, or with `holds: false` its opposite. A part that has no simple description is shown as `code`. */
-export function conditionWords(condition: string, vocabulary: Vocabulary, holds = true): string {
+export function describeCondition(condition: string, vocabulary: Vocabulary, holds = true): string {
   const tree = parse(condition);
   return tree === undefined ? `${code(condition)} is ${holds}` : clause(tree, holds, vocabulary).text;
 }
 
 /** Describes any expression: a condition as a clause, anything else as a noun or as `code`. */
-export function valueWords(expression: string, vocabulary: Vocabulary): string {
+export function describeValue(expression: string, vocabulary: Vocabulary): string {
   const tree = parse(expression);
   if (tree === undefined) return code(expression);
   const isCondition = ["&&", "||", "!_", "in"].includes(tree.op) || isComparison(tree) || askedBy(tree) !== undefined;
@@ -123,8 +123,8 @@ function comparison(node: Comparison, holds: boolean, vocabulary: Vocabulary): s
   const [left, right] = node.args;
   const op = holds ? node.op : COMPARISONS[node.op].opposite;
   const better = right.op === "value" ? againstConstant(left, op, right.args, vocabulary) : undefined;
-  const words = (right.op === "value" ? undefined : EQUALITY[op]) ?? COMPARISONS[op].words;
-  return better ?? `${noun(left, vocabulary)} ${words} ${noun(right, vocabulary)}`;
+  const phrase = (right.op === "value" ? undefined : EQUALITY[op]) ?? COMPARISONS[op].words;
+  return better ?? `${noun(left, vocabulary)} ${phrase} ${noun(right, vocabulary)}`;
 }
 
 /** What a comparison of a size with 0, or of a text with "", says. */

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "@jest/globals";
-import { clusterState, clusterWords } from "../../../src/slack/draw/cluster-words.ts";
+import { clusterState, describeCluster } from "../../../src/slack/draw/cluster-status.ts";
 import { IS_SEALED, SEALED, nodeView, problemView, WELL } from "../status-views.ts";
 
 describe("how a cluster stands", () => {
-  it("is shown at a glance, in the words of the terminal", () => {
+  it("is shown at a glance, with the terminal's wording", () => {
     const warned = {
       ...WELL,
       condition: "Degraded" as const,
@@ -18,7 +18,7 @@ describe("how a cluster stands", () => {
   });
 
   it("names what is wrong, and first the node that is not well", () => {
-    expect(clusterWords(SEALED).split("\n")).toEqual([
+    expect(describeCluster(SEALED).split("\n")).toEqual([
       ":warning: *Degraded*",
       `:rotating_light: ${IS_SEALED}`,
       "vault-2 *sealed* (seal shamir: 1 of 3 key shares entered), vault-0 active, vault-1 standby",
@@ -30,8 +30,8 @@ describe("how a cluster stands", () => {
       nodeView(`vault-${index}`, index === 19 ? "unreachable" : "standby"),
     );
     const problems = Array.from({ length: 5 }, (_, index) => problemView(`Problem ${index}.`));
-    const words = clusterWords({ ...SEALED, nodes, problems });
-    expect(words).toContain("Problem 2.\nand 2 more\nvault-19 *unreachable*, vault-0 standby");
-    expect(words).toContain("and 13 more");
+    const text = describeCluster({ ...SEALED, nodes, problems });
+    expect(text).toContain("Problem 2.\nand 2 more\nvault-19 *unreachable*, vault-0 standby");
+    expect(text).toContain("and 13 more");
   });
 });

@@ -12,7 +12,7 @@ import { countConditionsInTexts } from "./count-conditions.ts";
 import { runbookWith } from "./runbook-with.ts";
 
 /** Each of these means something to YAML, to templates, to a shell, or to the search for a sentence's end. */
-const WORDS = [
+const FRAGMENTS = [
   " ",
   "it",
   "is lost",
@@ -32,7 +32,7 @@ const WORDS = [
   "$",
   "é",
 ];
-const words = fc.array(fc.constantFrom(...WORDS), { maxLength: 3 }).map((parts) => parts.join(""));
+const literals = fc.array(fc.constantFrom(...FRAGMENTS), { maxLength: 3 }).map((parts) => parts.join(""));
 
 const flag = fc.constantFrom("inputs.a", "inputs.b", "inputs.c", "inputs.n == 1", "inputs.n != 1", "inputs.n > 1");
 const condition = fc.oneof(
@@ -53,7 +53,7 @@ const value = fc.constantFrom(
 
 function expression(depth: number): fc.Arbitrary<string> {
   const simple = fc.oneof(
-    words.map((text) => JSON.stringify(text)),
+    literals.map((text) => JSON.stringify(text)),
     value,
   );
   if (depth === 0) return simple;
@@ -64,7 +64,7 @@ function expression(depth: number): fc.Arbitrary<string> {
 }
 
 const template = fc
-  .array(fc.tuple(words, expression(2), words), { minLength: 1, maxLength: 3 })
+  .array(fc.tuple(literals, expression(2), literals), { minLength: 1, maxLength: 3 })
   .map((parts) => parts.map(([before, inside, after]) => `${before.replace(/\$+$/u, "")}\${${inside}}${after}`))
   .map((parts) => parts.map((part) => part.replace(/\$+$/u, "")).join(""));
 
