@@ -237,7 +237,7 @@ export type Investigations = {
 };
 
 /** Runs the diagnosis of a cluster. Never throws: what cannot be read is unknown. */
-export type LookAtCluster = (cluster: VaultCluster, options: { readonly signal: AbortSignal }) => Promise<Judgement>;
+export type PollCluster = (cluster: VaultCluster, options: { readonly signal: AbortSignal }) => Promise<Judgement>;
 
 /** Where the configuration takes the token for reading from. What does not apply is empty. */
 export type TokenOrigin = {
@@ -270,7 +270,7 @@ export type ExamineReadAccess = (cluster: VaultCluster, options: CallOptions) =>
 
 /** What checks and actions may use besides the cluster. */
 export type ActionServices = {
-  readonly diagnose?: LookAtCluster;
+  readonly diagnose?: PollCluster;
   readonly lastProgress?: LastProgress;
   readonly lastLayout?: Diagnosis["lastLayout"];
   readonly lastProduct?: Diagnosis["lastProduct"];

@@ -1,5 +1,5 @@
 import type { Judgement } from "../diagnosis/judge.ts";
-import { followOnsets, needsFreshLook, urgentProblems, WATCH_EVERY_MS, type Onsets } from "../diagnosis/urgency.ts";
+import { followOnsets, needsFreshPoll, urgentProblems, WATCH_EVERY_MS, type Onsets } from "../diagnosis/urgency.ts";
 import { cacheAge, type Clock, type Timers, type Timestamp } from "../lib/clock.ts";
 import { toFailure } from "../lib/failure.ts";
 import type { Logger } from "../lib/logger.ts";
@@ -20,9 +20,9 @@ const LOCK_MS = 15_000;
 export type WatchedCluster = {
   readonly name: string;
   /** `isFresh`: without the answers that looks share. */
-  readonly look: (options: { readonly signal: AbortSignal; readonly isFresh: boolean }) => Promise<Judgement>;
+  readonly poll: (options: { readonly signal: AbortSignal; readonly isFresh: boolean }) => Promise<Judgement>;
   /** When it was last diagnosed, for whomever. */
-  readonly lookedAt: () => Promise<Timestamp | undefined>;
+  readonly polledAt: () => Promise<Timestamp | undefined>;
 };
 
 export type WatchOptions = {
@@ -38,8 +38,8 @@ export type WatchOptions = {
 };
 
 /**
- * Diagnoses the clusters that nothing scrapes, and raises alerts for critical problems. Every replica looks, so that
- * it can take over at once. Only one writes: two with different views would resolve each other's alerts.
+ * Diagnoses the clusters that nothing scrapes, and raises alerts for critical problems. Every replica polls, so that it
+ * can take over at once. Only one writes: two with different views would resolve each other's alerts.
  */
 export class Watch {
   readonly #options: WatchOptions;
@@ -69,7 +69,7 @@ export class Watch {
     await this.#lock?.release();
   }
 
-  /** Looks at one cluster, and returns the pause before its next turn. Never throws. */
+  /** Polls one cluster and returns the delay before the next iteration. Never throws. */
   async turn(name: string, signal: AbortSignal): Promise<number> {
     const { clusters, posts, clock } = this.#options;
     const beganAt = clock.now();
@@ -105,16 +105,16 @@ export class Watch {
     if (hasCards && !signal.aborted && (await this.#isWriter())) await this.#raise(...seen);
   }
 
-  async #isScraped({ name, lookedAt }: WatchedCluster): Promise<boolean> {
-    const at = Math.max((await lookedAt()) ?? 0, this.#startedAt);
+  async #isScraped({ name, polledAt }: WatchedCluster): Promise<boolean> {
+    const at = Math.max((await polledAt()) ?? 0, this.#startedAt);
     return at !== this.#last.get(name)?.at && cacheAge(at, this.#options.clock.now()) < UNSCRAPED_MS;
   }
 
-  async #look({ name, look }: WatchedCluster, signal: AbortSignal): Promise<readonly [Judgement, Onsets]> {
+  async #look({ name, poll }: WatchedCluster, signal: AbortSignal): Promise<readonly [Judgement, Onsets]> {
     const { posts, clock } = this.#options;
     const before = this.#last.get(name)?.onsets;
-    const isFresh = posts && before !== undefined && needsFreshLook(before, clock.now());
-    const judgement = await look({ signal, isFresh });
+    const isFresh = posts && before !== undefined && needsFreshPoll(before, clock.now());
+    const judgement = await poll({ signal, isFresh });
     const onsets = followOnsets(judgement, before);
     this.#last.set(name, { at: judgement.at, onsets });
     return [judgement, onsets];

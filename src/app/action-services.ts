@@ -92,8 +92,8 @@ export function openActionServices(
 }
 
 export function toCommand({ timeout, verify, ...command }: Exec): ExecCommand {
-  const look = verify && { argv: verify.argv, notDone: verify.notDone, timeoutMs: verify.timeout };
-  return { ...command, clusters: command.clusters, timeoutMs: timeout, verify: look };
+  const verification = verify && { argv: verify.argv, notDone: verify.notDone, timeoutMs: verify.timeout };
+  return { ...command, clusters: command.clusters, timeoutMs: timeout, verify: verification };
 }
 
 function openInvestigations({ directory }: InvestigationsConfig): Investigations {

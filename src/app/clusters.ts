@@ -15,8 +15,8 @@ import { steadyClock, systemChance, systemClock, systemTimers } from "./system.t
 const FIRST_DISCOVERY_MS = 2000;
 
 /**
- * A command looks only once, and finding the nodes behind one address takes a dozen requests in a row. Each has its
- * own timeout, so an address that hangs does not cost this long.
+ * A command polls only once, and finding the nodes behind one address takes a dozen requests in a row. Each has its own
+ * timeout, so an address that hangs does not cost this long.
  */
 const ONLY_SURVEY_MS = 8000;
 

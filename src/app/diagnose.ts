@@ -1,8 +1,8 @@
-import type { ActionServices, LookAtCluster } from "../actions/services.ts";
+import type { ActionServices, PollCluster } from "../actions/services.ts";
 import type { Config } from "../config/schema.ts";
 import { DIAGNOSIS_NATIVE, type Diagnosis } from "../diagnosis/diagnosis.ts";
 import type { Judgement } from "../diagnosis/judge.ts";
-import { lookUntilDecided, SECOND_LOOK_AFTER_MS } from "../diagnosis/look-again.ts";
+import { pollUntilDecided, SECOND_POLL_AFTER_MS } from "../diagnosis/poll-until-decided.ts";
 import type { DiagnosisStore } from "../diagnosis/stored-memory.ts";
 import { createReads } from "../exporter/cluster-reads.ts";
 import { wait, type Clock } from "../lib/clock.ts";
@@ -14,27 +14,27 @@ import { systemClock, systemTimers } from "./system.ts";
 import { peekStore, viewUnopened } from "./view-store.ts";
 
 /** Gives each call 2 s. It must be short, because people ask exactly when a node hangs. */
-const LOOK_MS = 3600;
+const POLL_TIMEOUT_MS = 3600;
 
 /** Diagnoses a cluster outside a scrape: for runbooks, the terminal, Slack and the web pages. */
-export function createLookAtCluster(
+export function createPollCluster(
   diagnosis: Diagnosis,
   clock: Clock,
-  timeoutMs = LOOK_MS,
+  timeoutMs = POLL_TIMEOUT_MS,
   reader: Reader = "view",
-): LookAtCluster {
+): PollCluster {
   return async (cluster, { signal }) =>
-    await diagnosis.look(createReads(cluster, { clock, signal, timeoutMs, reader, native: DIAGNOSIS_NATIVE }));
+    await diagnosis.poll(createReads(cluster, { clock, signal, timeoutMs, reader, native: DIAGNOSIS_NATIVE }));
 }
 
 /** What checks and actions use of a diagnosis. Gates, probes, goals and guards NEVER get a kept answer. */
 export function diagnosisServices(
   diagnosis: Diagnosis,
   clock: Clock,
-): ActionServices & { readonly diagnose: LookAtCluster } {
+): ActionServices & { readonly diagnose: PollCluster } {
   const { lastProgress, lastLayout, lastProduct, lastServed } = diagnosis;
   return {
-    diagnose: createLookAtCluster(diagnosis, clock, LOOK_MS, "fresh"),
+    diagnose: createPollCluster(diagnosis, clock, POLL_TIMEOUT_MS, "fresh"),
     lastProgress,
     lastLayout,
     lastProduct,
@@ -45,14 +45,14 @@ export function diagnosisServices(
 type TerminalDiagnosis = {
   /** The cluster ids known to the store. New ones are kept in memory only. */
   readonly identityMemory: IdentityMemory;
-  /** Looks again if one look cannot decide and the store holds no earlier one. */
-  readonly look: LookAtCluster;
-  /** Starts from no memory, and looks until every PKI mount and token has been read. */
-  readonly readAnew: LookAtCluster;
+  /** Polls again if one observation is inconclusive and the store has no earlier one. */
+  readonly poll: PollCluster;
+  /** Ignores stored state, and polls until every PKI mount and token has been read. */
+  readonly readAnew: PollCluster;
 };
 
 /** Gives each call 3 s, so that a node behind a slow link does not count as silent. */
-const TERMINAL_LOOK_MS = 5500;
+const TERMINAL_POLL_TIMEOUT_MS = 5500;
 
 /**
  * The diagnosis of `status` and `doctor`. It continues from what the server has stored, never writes to the store, and
@@ -68,19 +68,19 @@ export function createTerminalDiagnosis(
   const view = viewUnopened(config.store, options);
   const open = (memories: Pick<DiagnosisStore, "list">) =>
     openDiagnosis({ ...options, config: () => config, memories, view, askKeys });
-  const lookOnce = createLookAtCluster(open({ list }).forStatus, systemClock, TERMINAL_LOOK_MS);
+  const pollOnce = createPollCluster(open({ list }).forStatus, systemClock, TERMINAL_POLL_TIMEOUT_MS);
   return {
     identityMemory,
-    look: async (cluster, call) =>
-      await lookUntilDecided(async () => await lookOnce(cluster, call), {
+    poll: async (cluster, call) =>
+      await pollUntilDecided(async () => await pollOnce(cluster, call), {
         ...call,
         clock: systemClock,
         timers: systemTimers,
       }),
     readAnew: async (cluster, call) => {
-      const look = createLookAtCluster(open({ list: async () => [] }).forRuns, systemClock, TERMINAL_LOOK_MS);
+      const poll = createPollCluster(open({ list: async () => [] }).forRuns, systemClock, TERMINAL_POLL_TIMEOUT_MS);
       for (let before = Infinity; ;) {
-        const judgement = await look(cluster, call);
+        const judgement = await poll(cluster, call);
         const left = judgement.clients?.dependencies?.filter(({ triedAt }) => triedAt === undefined).length ?? 0;
         if (left === 0 || left >= before) return judgement;
         before = left;
@@ -121,11 +121,11 @@ export function peekClusters(
   };
 }
 
-export function twiceIf(isUndecided: (first: Judgement) => boolean, look: LookAtCluster): LookAtCluster {
+export function twiceIf(isUndecided: (first: Judgement) => boolean, poll: PollCluster): PollCluster {
   return async (cluster, options) => {
-    const first = await look(cluster, options);
+    const first = await poll(cluster, options);
     if (!isUndecided(first)) return first;
-    await wait(SECOND_LOOK_AFTER_MS, systemTimers, options.signal);
-    return await look(cluster, options);
+    await wait(SECOND_POLL_AFTER_MS, systemTimers, options.signal);
+    return await poll(cluster, options);
   };
 }

@@ -53,7 +53,7 @@ export function createKeyServices(
   environment: SecretEnvironment,
   { timeoutMs = ASK_MS, isStateOnly = false }: { readonly timeoutMs?: number; readonly isStateOnly?: boolean } = {},
 ): KeyServices {
-  // An opened key keeps its login, so a step that watches does not log in at every look.
+  // An opened key keeps its login, so a step that watches does not log in at every poll.
   const opened = new WeakMap<KmsKey, Key>();
   const open = (settings: KmsKey): Key => {
     const key =

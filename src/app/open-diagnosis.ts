@@ -16,7 +16,7 @@ import { systemClock, systemTimers } from "./system.ts";
 import { lateStore, type ViewStore } from "./view-store.ts";
 
 export type DiagnosisOptions = {
-  /** Read at every look, because a reload may change it. */
+  /** Read at every poll, because a reload may change it. */
   readonly config: () => Config;
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly logger: Logger;
@@ -60,20 +60,20 @@ export function openDiagnosis(options: DiagnosisOptions): Diagnoses {
     }));
   // Without their collector, the watches of keys do not run.
   const shown = create(STORE_MS, () => !usedCollectors(config()).has("kms-key"));
-  const look: Diagnosis["look"] = async (reads) => {
-    const [judgement, alerts] = await Promise.all([shown.look(reads), readAlerts(options, reads.cluster.name)]);
+  const poll: Diagnosis["poll"] = async (reads) => {
+    const [judgement, alerts] = await Promise.all([shown.poll(reads), readAlerts(options, reads.cluster.name)]);
     return { ...judgement, alerts };
   };
   return {
     forScrapes: create(SCRAPE_STORE_MS, () => false),
-    forStatus: { ...shown, look },
+    forStatus: { ...shown, poll },
     forRuns: create(STORE_MS, () => true),
     memory,
   };
 }
 
 export function withSources(diagnosis: Diagnosis, of: (reads: Reads) => Sources): Diagnosis {
-  return { ...diagnosis, look: async (reads) => await diagnosis.look({ ...reads, ...of(reads) }) };
+  return { ...diagnosis, poll: async (reads) => await diagnosis.poll({ ...reads, ...of(reads) }) };
 }
 
 function following(memory: StoredMemory): StoredMemory {

@@ -16,12 +16,12 @@ import type { AlertFact, AlertGroup } from "../runs/runner/ports.ts";
 import type { GateApprovers, SlackBotConfig } from "../slack/bot.ts";
 import type { SlackMetrics } from "../slack/metrics.ts";
 import type { GroupMatch } from "../slack/publish/match-alert.ts";
-import { createSlackInsight, LOOK_MS } from "../slack/read-insight.ts";
+import { createSlackInsight, READ_TIMEOUT_MS } from "../slack/read-insight.ts";
 import { startSlackBot, type SlackBot } from "../slack/start-bot.ts";
 import type { BackupWatches } from "./backups.ts";
 import type { Clusters } from "./clusters.ts";
 import type { Core } from "./core.ts";
-import { createLookAtCluster } from "./diagnose.ts";
+import { createPollCluster } from "./diagnose.ts";
 import { openAlertmanager } from "./open-alertmanager.ts";
 import { openPeople } from "./open-people.ts";
 import { whyNoRuns, type Parts } from "./parts.ts";
@@ -94,7 +94,7 @@ function storeParts({ runs, store }: SlackParts["core"]) {
 function openInsight({ core, clusters, diagnosis, reloadable, watches, collectors, logger }: SlackParts) {
   return createSlackInsight({
     clusters: clusters.all,
-    look: createLookAtCluster(diagnosis, systemClock, LOOK_MS),
+    poll: createPollCluster(diagnosis, systemClock, READ_TIMEOUT_MS),
     lastOperations: diagnosis.lastOperations,
     backups: watches.all,
     collectors,

@@ -12,7 +12,7 @@ import { createWebRouter } from "../web/router.ts";
 import type { SignIn } from "../web/sign-in/sign-in.ts";
 import { mayReadDetails } from "../web/sign-in/visitor.ts";
 import type { ExportRun, Sources } from "../web/sources.ts";
-import { createLookAtCluster } from "./diagnose.ts";
+import { createPollCluster } from "./diagnose.ts";
 import type { LateRuns } from "./late-runs.ts";
 import { partLines } from "./parts.ts";
 import { readExport } from "./read-export.ts";
@@ -61,7 +61,7 @@ const NO_SIGN_IN = "this sealwatch lets no person sign in; add `signIn` to its c
 
 function sourcesOf(served: Served): Sources {
   const { config, reloadable, clusters, diagnosis, store, runs, vitals } = served;
-  const look = createLookAtCluster(diagnosis.forStatus, systemClock);
+  const poll = createPollCluster(diagnosis.forStatus, systemClock);
   return {
     runs: {
       get: async (runId) => await (await runs.load()).get(runId),
@@ -72,7 +72,7 @@ function sourcesOf(served: Served): Sources {
     summaries: registryFor(config.calls),
     files: reloadable.runbooks,
     clusters: () => clusters.all,
-    look: async (cluster) => buildStatusView(await look(cluster, new AbortController())),
+    poll: async (cluster) => buildStatusView(await poll(cluster, new AbortController())),
     measure: createMeasure({
       vitals,
       collectors: () => {
@@ -99,7 +99,7 @@ function assistants(sources: Sources, signIn: SignIn): RequestHandler {
     const reach = {
       ...sources,
       runs: { ...sources.runs, start: signIn.runs.start },
-      look: createClusterReader(sources.look, systemClock),
+      poll: createClusterReader(sources.poll, systemClock),
       metrics: allMetrics,
       publicUrl: signIn.publicUrl,
       timers: systemTimers,

@@ -2,13 +2,13 @@ import type { AlertmanagerClient } from "../alerting/alertmanager.ts";
 import { Watch, type WatchedCluster } from "../alerting/watch.ts";
 import { postsProblems } from "../config/sections/slack.ts";
 import { usedCollectors } from "../exporter/modules.ts";
-import { createLookAtCluster } from "./diagnose.ts";
+import { createPollCluster } from "./diagnose.ts";
 import type { Part } from "./parts.ts";
 import { onGroup, type Served } from "./start-server.ts";
 import { systemClock, systemTimers } from "./system.ts";
 
 /** Gives each call 3 s, as a scrape does. */
-const LOOK_MS = 5500;
+const POLL_TIMEOUT_MS = 5500;
 /** For all of Alertmanager's addresses together, because a card waits for it. */
 const SILENCES_MS = 1500;
 
@@ -40,12 +40,12 @@ export function watchPart(served: Served): Part {
 
 function watchedClusters({ config, reloadable, clusters, diagnosis }: Served): readonly WatchedCluster[] {
   if (!postsProblems(config) && !usedCollectors(reloadable.config.current()).has("problems")) return [];
-  const shared = createLookAtCluster(diagnosis.forScrapes, systemClock, LOOK_MS);
-  const fresh = createLookAtCluster(diagnosis.forScrapes, systemClock, LOOK_MS, "fresh");
+  const shared = createPollCluster(diagnosis.forScrapes, systemClock, POLL_TIMEOUT_MS);
+  const fresh = createPollCluster(diagnosis.forScrapes, systemClock, POLL_TIMEOUT_MS, "fresh");
   return clusters.all.map((cluster) => ({
     name: cluster.name,
-    look: async ({ signal, isFresh }) => await (isFresh ? fresh : shared)(cluster, { signal }),
-    lookedAt: async () => (await diagnosis.memory.load(cluster.name))?.at,
+    poll: async ({ signal, isFresh }) => await (isFresh ? fresh : shared)(cluster, { signal }),
+    polledAt: async () => (await diagnosis.memory.load(cluster.name))?.at,
   }));
 }
 

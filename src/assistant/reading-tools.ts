@@ -22,8 +22,8 @@ const clusters = defineTool({
         name,
         all.map((each) => each.name),
       )}`;
-    const looks = wanted.map(async (cluster) => {
-      const view = await reach.look(cluster);
+    const polls = wanted.map(async (cluster) => {
+      const view = await reach.poll(cluster);
       const measures = await reach.measure?.(cluster, view);
       const vitals = measures?.vitals.map(({ title, unit, value, why }) => ({
         title,
@@ -39,7 +39,7 @@ const clusters = defineTool({
         backups: measures?.backups ?? NO_EXPORTER,
       };
     });
-    return await Promise.all(looks);
+    return await Promise.all(polls);
   },
 });
 

@@ -2,7 +2,7 @@ import { FailureError } from "../lib/failure.ts";
 import { auditHash, sysAudit } from "../vault/endpoints/audit.ts";
 import type { VaultNode } from "../vault/node.ts";
 import { HASHED, type AuditRecord } from "./audit-record.ts";
-import { createValueFinder, type LookedFor } from "./record-filter.ts";
+import { createValueFinder, type SearchValues } from "./record-filter.ts";
 
 /** Limits the values per search, because hashing each one is an audited call. */
 export const MOST_VALUES = 1000;
@@ -83,7 +83,7 @@ export type ValuesSeen = {
 
 /** Knows the hashes of the values, and records which of them occur in the log. */
 export type ValueSearch = {
-  readonly lookedFor: LookedFor;
+  readonly searchTerms: SearchValues;
   readonly see: (record: AuditRecord, text: string) => void;
   readonly result: () => ValuesSeen;
 };
@@ -107,7 +107,7 @@ export async function prepareValueSearch(options: HashOptions, values: readonly 
   const seen = new Set<string>();
   const asked = new Set<string>();
   return {
-    lookedFor: { plain, hashes },
+    searchTerms: { plain, hashes },
     see: (record, text) => {
       // A live log also holds the hashing calls above. They prove which salt it has, but are not a use of the value.
       const set = record.path.startsWith("sys/audit-hash/") ? asked : seen;

@@ -15,11 +15,11 @@ export type RecordFilter = {
   readonly displayNames?: readonly string[] | undefined;
   /** Accessors as in the log, or prefixes of them. */
   readonly accessors?: readonly string[] | undefined;
-  readonly values?: LookedFor | undefined;
+  readonly values?: SearchValues | undefined;
 };
 
-/** Values that are looked for anywhere in a record: plain, and as the device hashes them (`hmac-sha256:…`). */
-export type LookedFor = { readonly plain: ReadonlySet<string>; readonly hashes: ReadonlySet<string> };
+/** Values that are searched for anywhere in a record: plain, and as the device hashes them (`hmac-sha256:…`). */
+export type SearchValues = { readonly plain: ReadonlySet<string>; readonly hashes: ReadonlySet<string> };
 
 /**
  * Why a record matches. `actor`: the caller is a wanted token. `issued`: the response issued a wanted token. `mention`:
@@ -39,16 +39,16 @@ export type Condition = {
 
 type TokenCondition = { readonly name: Condition["name"]; readonly holds: (token: NamedToken) => boolean };
 
-/** The cost per record does not depend on how many values are looked for. */
+/** The cost per record does not depend on how many values are searched for. */
 export function createRecordMatcher(filter: RecordFilter): MatchRecord {
   const { values } = filter;
   const ofRecord = recordConditions(filter);
   const ofToken = tokenConditions(filter);
   const isNamed = (token: NamedToken): boolean => ofToken.every(({ holds }) => holds(token));
-  const isLookedFor = (value: string): boolean =>
+  const isSearchValue = (value: string): boolean =>
     values === undefined || values.hashes.has(value) || values.plain.has(value);
   const isWanted = (token: NamedToken, forms: readonly string[]): boolean =>
-    isNamed(token) && (isLookedFor(token.accessor) || forms.some(isLookedFor));
+    isNamed(token) && (isSearchValue(token.accessor) || forms.some(isSearchValue));
   return (record, text) => {
     for (const { holds } of ofRecord) if (!holds(record, text)) return undefined;
     if (ofToken.length === 0 && values === undefined) return "mention";
@@ -138,7 +138,7 @@ export function spellingsOf({ namespace, path, mount, mountType }: AuditRecord):
 }
 
 /** The returned function lists the wanted values in a record. A plain value must be the whole of a string. */
-export function createValueFinder({ plain, hashes }: LookedFor): (record: AuditRecord, text: string) => string[] {
+export function createValueFinder({ plain, hashes }: SearchValues): (record: AuditRecord, text: string) => string[] {
   const lengths = [...new Set([...hashes].map(({ length }) => length))];
   return ({ actor, clientTokens, issued, issuedToken }, text) => {
     // A device with `hmac_accessor=false` or `log_raw=true` writes these as they are.

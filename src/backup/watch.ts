@@ -27,7 +27,7 @@ export type BackupWatch = {
   readonly destination: string;
   /** How often a backup should be made. */
   readonly intervalMs: number;
-  /** The configuration says that the backups cannot be looked into, so a listing's `doubt` is no news. */
+  /** The configuration says that the backups cannot be inspected, so a listing's `doubt` is expected. */
   readonly isOpaque?: boolean | undefined;
   /** Gets each listing. Absent if the backups are not verified. */
   readonly verifier?: Verifier | undefined;
@@ -73,7 +73,7 @@ export function createBackupWatch(options: WatchOptions): BackupWatch {
   const listInTime = listWithTimeout(destination, timers);
   let state = UNLISTED;
 
-  const look = async (stopped: AbortSignal): Promise<number> => {
+  const poll = async (stopped: AbortSignal): Promise<number> => {
     const beganAt = clock.now();
     const before = state;
     try {
@@ -88,7 +88,7 @@ export function createBackupWatch(options: WatchOptions): BackupWatch {
     logChange(options, before, state);
     return state.failure === undefined ? refreshMs : Math.min(refreshMs, RETRY_MS);
   };
-  const listings = createPaced(look, timers);
+  const listings = createPaced(poll, timers);
   const stop = async (): Promise<void> => {
     verifier?.stop();
     drills?.stop();

@@ -39,7 +39,10 @@ function* mistakesOfLogin({ aws, gcp, azure }: KmsKey): Generator<Mistake> {
     yield [["azure"], "`clientSecret` belongs to an application; give its `tenantId` and `clientId`"];
 }
 
-/** What `checkFiles` looks for besides AWS's keys. Only warnings: a metric reports a key that cannot be read yet. */
+/**
+ * The files and secrets that `checkFiles` checks besides AWS's keys. Only warnings: a metric reports a key that cannot
+ * be read yet.
+ */
 export function filesOfKmsKeys({ clusters }: Config) {
   const named = <T>(below: DocumentPath, pick: (key: KmsKey) => T | undefined) =>
     clusters.flatMap(({ kmsKeys = [] }, index) =>

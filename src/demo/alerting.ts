@@ -29,7 +29,7 @@ export function startAlerting(options: AlertingOptions): Alerting {
   const known: Known = { groups: new Map(), samples: [] };
   const loop = (async () => {
     while (!stopped.signal.aborted) {
-      await look(options, known, stopped.signal).catch(() => undefined);
+      await poll(options, known, stopped.signal).catch(() => undefined);
       await delay(options.everyMs, undefined, { signal: stopped.signal }).catch(() => undefined);
     }
   })();
@@ -42,7 +42,7 @@ export function startAlerting(options: AlertingOptions): Alerting {
   };
 }
 
-async function look(
+async function poll(
   { address, externalUrl = address, token }: AlertingOptions,
   known: Known,
   signal: AbortSignal,

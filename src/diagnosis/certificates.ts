@@ -1,7 +1,7 @@
 import type { Timestamp } from "../lib/clock.ts";
 import { formatMinute } from "../lib/iso-time.ts";
 import type { ListenerCertificate } from "../vault/call.ts";
-import type { NodeView } from "./picture.ts";
+import type { NodeView } from "./observation.ts";
 
 const SOON_MS = 21 * 86_400_000;
 

@@ -15,28 +15,28 @@ import type { Progress } from "./facts/progress.ts";
 import { withLead } from "./heartbeats.ts";
 import { judge, type Judgement, type Memory } from "./judge.ts";
 import { leaderOf } from "./lead.ts";
-import { viewCluster, type Look } from "./picture.ts";
+import { viewCluster, type Observation } from "./observation.ts";
 import type { Problem, Seen } from "./problem.ts";
 import { PROBLEMS } from "./problems/index.ts";
 import type { Reads } from "./reads.ts";
 
-/** Keeps the state between two looks, by cluster name. It is loaded while the nodes are being probed. */
+/** Keeps the state between two polls, by cluster name. It is loaded while the nodes are being probed. */
 export type DiagnosisMemory = {
   readonly load: (cluster: string) => Memory | undefined | Promise<Memory | undefined>;
   readonly save: (cluster: string, memory: Memory) => void;
 };
 
 /**
- * Says what is wrong with clusters. A "look" is one round of reading a cluster and judging it. A process has one
+ * Finds what is wrong with clusters. A poll is one round of reading a cluster and evaluating it. A process has one
  * diagnosis, so that all callers add to the same memory.
  */
 export type Diagnosis = {
   /** Never throws: what cannot be read is reported as unknown. */
-  readonly look: (reads: Reads) => Promise<Judgement>;
+  readonly poll: (reads: Reads) => Promise<Judgement>;
   readonly lastProgress: LastProgress;
   /** The storage and the members as they were last reported. Makes no request. */
   readonly lastLayout: (cluster: string) => Promise<Pick<Seen["last"], "layout" | "members" | "raftHistory">>;
-  /** The seals on purpose and the upgrade that the last look found. Makes no request. */
+  /** The intentional seals and the upgrade that the last poll found. Makes no request. */
   readonly lastOperations: (cluster: string) => Promise<Operations | undefined>;
   /** Vault or OpenBao, according to the last node that answered. Makes no request. */
   readonly lastProduct: (cluster: string) => Promise<Product>;
@@ -44,7 +44,7 @@ export type Diagnosis = {
   readonly lastServed: (cluster: string) => Promise<Dated<number> | undefined>;
 };
 
-/** Each node's raft progress at the last look, by node name. Makes no request. */
+/** Each node's raft progress at the last poll, by node name. Makes no request. */
 export type LastProgress = (cluster: string) => Promise<Progress["nodes"]>;
 
 const NAMES = Object.keys(FACTS) as readonly FactName[];
@@ -63,9 +63,9 @@ const RETRY_DENIED_MS = 600_000;
 /** If a read is denied, a stored value up to this age is used. A terminal thus benefits from the server's token. */
 const MAX_VALUE_AGE_MS = 60_000;
 
-const LONGEST_LOOK_MS = 60_000;
+const MAX_POLL_MS = 60_000;
 
-const ONE_LOOK: Failure = {
+const NEEDS_SECOND_POLL: Failure = {
   reason: "not-found",
   retryable: true,
   message: "cannot check it yet: it takes two readings of the counters; try again in a few seconds",
@@ -98,26 +98,31 @@ export function createDiagnosis(
     lastOperations: async (cluster) => (await memory.load(cluster))?.last.operations?.value,
     lastProduct: async (cluster) => (await memory.load(cluster))?.last.product?.value ?? "unknown",
     lastServed: async (cluster) => (await memory.load(cluster))?.last.servedIndex,
-    look: async (reads) => {
+    poll: async (reads) => {
       const { cluster, clock } = reads;
       const at = clock.now();
       if (cluster.oneAddress !== undefined)
         cluster.oneAddress.recall((await memory.load(cluster.name))?.last.layout?.value.survey);
       const [probes, before] = await Promise.all([reads.everyProbe(), memory.load(cluster.name)]);
       const view = viewCluster(cluster, probes, at);
-      const look = await withLead(reads, view);
+      const observation = await withLead(reads, view);
       const [facts] = await Promise.all([
         readFacts(
-          { ...reads, look, slowly: slowReads(cluster.name, clock), foundBefore: before?.since },
+          { ...reads, observation, slowly: slowReads(cluster.name, clock), foundBefore: before?.since },
           { before, denials },
         ),
         rememberIdentity(reads, view),
       ]);
-      const seen: Seen = { ...look, thresholds: reads.thresholds, facts, last: { ...before?.last, ...keptOf(facts) } };
+      const seen: Seen = {
+        ...observation,
+        thresholds: reads.thresholds,
+        facts,
+        last: { ...before?.last, ...keptOf(facts) },
+      };
       const judged = judge(problems, seen, before);
-      // Of two concurrent looks, keep the one that began later. A memory far in the future comes from a wrong clock.
+      // Of two concurrent polls, keep the one that began later. A memory far in the future comes from a wrong clock.
       const ahead = ((await memory.load(cluster.name))?.at ?? at) - at;
-      if (ahead <= 0 || ahead > LONGEST_LOOK_MS) memory.save(cluster.name, judged.memory);
+      if (ahead <= 0 || ahead > MAX_POLL_MS) memory.save(cluster.name, judged.memory);
       return judged.judgement;
     },
   };
@@ -144,11 +149,11 @@ async function readFacts(reads: FactReads, remembered: Remembered): Promise<Seen
 }
 
 async function readFact(name: FactName, reads: FactReads, { before, denials }: Remembered): Promise<Reading<unknown>> {
-  const { at } = reads.look;
+  const { at } = reads.observation;
   const key = `${reads.cluster.name}/${name}`;
   const isOptional = (): boolean => (FACTS[name] as Fact<unknown>).isOptional?.(before?.last[name]?.value) === true;
   const denied = (unknown: Failure): Reading<unknown> =>
-    recentValue(name, reads.look, before) ??
+    recentValue(name, reads.observation, before) ??
     (isOptional() ? { unknown: { ...unknown, message: "not permitted" }, reason: "not-reported" } : { unknown });
   const denial = denials.get(key);
   if (denial !== undefined && at >= denial.at && at - denial.at < RETRY_DENIED_MS) return denied(denial.unknown);
@@ -161,9 +166,9 @@ async function readFact(name: FactName, reads: FactReads, { before, denials }: R
     return reading;
   } catch (error) {
     const unknown = toFailure(error);
-    if (needsToken(fact) && REFUSALS.has(unknown.reason) && isOnDrSecondary(reads.look))
+    if (needsToken(fact) && REFUSALS.has(unknown.reason) && isOnDrSecondary(reads.observation))
       return { unknown: TAKES_NO_TOKEN };
-    if (unknown.reason !== "denied") return ifTooOld(fact, reads.look, unknown) ?? { unknown };
+    if (unknown.reason !== "denied") return ifTooOld(fact, reads.observation, unknown) ?? { unknown };
     denials.set(key, { at, unknown });
     return denied(unknown);
   }
@@ -182,18 +187,25 @@ async function takeReading(
   const never = fact.whyNever?.(value);
   if (never !== undefined) return { unknown: notRead(never), reason: "not-reported" };
   if (fact.ages === true && last !== undefined && last.value === value) return last;
-  const reading = last !== undefined && last.at >= reusedFrom ? last : { value, at: reads.look.at };
-  return fact.isFirst?.(reading.value) === true ? { unknown: ONE_LOOK, first: reading } : reading;
+  const reading = last !== undefined && last.at >= reusedFrom ? last : { value, at: reads.observation.at };
+  return fact.isFirst?.(reading.value) === true ? { unknown: NEEDS_SECOND_POLL, first: reading } : reading;
 }
 
-function whyNotRead({ only, collector }: Fact<unknown>, { look, collectors }: FactReads): Reading<never> | undefined {
-  if (only !== undefined && isOther(only, look))
+function whyNotRead(
+  { only, collector }: Fact<unknown>,
+  { observation, collectors }: FactReads,
+): Reading<never> | undefined {
+  if (only !== undefined && isOther(only, observation))
     return { unknown: notRead(`${only === "vault" ? "OpenBao" : "Vault"} does not report it`), reason: "not-reported" };
   if (collector === undefined || collectors?.has(collector) === true) return undefined;
   return { unknown: notRead(`collector ${collector} is off`), reason: "collector-off" };
 }
 
-function ifTooOld({ since = "" }: Fact<unknown>, { nodes }: Look, { reason }: Failure): Reading<never> | undefined {
+function ifTooOld(
+  { since = "" }: Fact<unknown>,
+  { nodes }: Observation,
+  { reason }: Failure,
+): Reading<never> | undefined {
   const { status } = nodes.find((node) => node.status?.state === "active") ?? nodes[0] ?? {};
   const [first, runs] = [parseVersion(since), parseVersion(status?.health?.version ?? "")];
   if (reason !== "not-found" || first === undefined || runs === undefined || compareVersions(runs, first) >= 0)
@@ -209,12 +221,12 @@ function notRead(message: string): Failure {
   return { reason: "not-found", retryable: false, message };
 }
 
-function isOnDrSecondary({ nodes }: Look): boolean {
+function isOnDrSecondary({ nodes }: Observation): boolean {
   return nodes.some(({ kin, status }) => kin === "ours" && isDrSecondary(status?.health));
 }
 
 /** The products are told apart by the keys in their `sys/health`. */
-function isOther(product: "vault" | "openbao", { nodes }: Look): boolean {
+function isOther(product: "vault" | "openbao", { nodes }: Observation): boolean {
   const health = nodes.find(({ status }) => status?.health !== undefined)?.status?.health;
   return health !== undefined && health.hasVaultOnlyKeys !== (product === "vault");
 }
@@ -222,7 +234,7 @@ function isOther(product: "vault" | "openbao", { nodes }: Look): boolean {
 /** The remembered value, if it is recent and came from the current leader. */
 function recentValue(
   name: FactName,
-  { at, lead }: FactReads["look"],
+  { at, lead }: FactReads["observation"],
   before: Memory | undefined,
 ): Dated<unknown> | undefined {
   const last = before?.last[name];
@@ -243,14 +255,14 @@ function keptOf(facts: Seen["facts"]): Seen["last"] {
  * Remembers the cluster id once a majority of nodes agree on it. A single node that answers later may belong to another
  * cluster.
  */
-async function rememberIdentity(reads: Reads, { nodes }: Look): Promise<void> {
+async function rememberIdentity(reads: Reads, { nodes }: Observation): Promise<void> {
   const { cluster } = reads;
   const ours = nodes.filter(({ kin }) => kin === "ours").length;
   try {
     if (ours < quorum(nodes.length) || cluster.knownIdentity() !== undefined) return;
     await cluster.identity(callBudget(reads, 0.4));
   } catch {
-    // The next look retries.
+    // The next poll retries.
   }
 }
 

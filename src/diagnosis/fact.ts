@@ -4,7 +4,7 @@ import type { PolicyRule } from "../lib/vault-policy.ts";
 import type { CallOptions } from "../vault/call.ts";
 import type { Product } from "../vault/cluster.ts";
 import type { Lead } from "./lead.ts";
-import type { Look } from "./picture.ts";
+import type { Observation } from "./observation.ts";
 import type { Reads } from "./reads.ts";
 
 export type Dated<T> = { readonly value: T; readonly at: Timestamp };
@@ -21,33 +21,33 @@ export type UnknownReason =
   | "not-reported"
   | "collector-off";
 
-/** A fact's value at this look, or why there is none. A missing value means unknown, NEVER healthy. */
+/** A fact's value at this poll, or why there is none. A missing value means unknown, NEVER healthy. */
 export type Reading<T> =
   | Dated<T>
   | {
       readonly unknown: Failure;
-      /** The baseline for the next look, if one look is not enough. */
+      /** The baseline for the next poll, if one poll is not enough. */
       readonly first?: Dated<T>;
       readonly reason?: Extract<UnknownReason, "not-reported" | "collector-off">;
     };
 
 /**
- * Starts a read that may take longer than a look, without waiting for it. Returns the result of the previous read of
+ * Starts a read that may take longer than a poll, without waiting for it. Returns the result of the previous read of
  * this name, or undefined until the first has ended.
  */
 export type SlowRead = <T>(name: string, ask: (call: Required<CallOptions>) => Promise<T>) => Reading<T> | undefined;
 
 /** What a fact can use: the nodes' answers at this look, and further reads. */
 export type FactReads = Reads & {
-  readonly look: Look & { readonly lead: Lead };
+  readonly observation: Observation & { readonly lead: Lead };
   readonly slowly: SlowRead;
-  /** Since when the last look's problems are there, by `NAME NODE`. For reads that are made only on suspicion. */
+  /** When each of the last poll's problems began, by `NAME NODE`. For reads that are made only on suspicion. */
   readonly foundBefore?: Readonly<Record<string, Timestamp>> | undefined;
 };
 
 /**
  * Something that problems need beyond the nodes' current status, such as raft's members or how a counter has changed.
- * It is read once per look. The value is stored as JSON and passed back as `before` at the next look.
+ * It is read once per poll. The value is stored as JSON and passed back as `before` at the next poll.
  */
 export type Fact<T> = {
   /** What the token must permit. */
@@ -66,7 +66,7 @@ export type Fact<T> = {
   readonly read: (reads: FactReads, before: Dated<T> | undefined) => Promise<T>;
   /** If `read` returns the value of `before` itself, that keeps its time, so that it can grow too old. */
   readonly ages?: true;
-  /** True if the value is only a baseline for the next look. Default: one look is enough. */
+  /** True if the value is only a baseline for the next poll. Default: one poll is enough. */
   readonly isFirst?: (value: T) => boolean;
   /** Why the value shows that this setup does not report the fact; undefined if it does. */
   readonly whyNever?: (value: T) => string | undefined;
@@ -86,7 +86,7 @@ export type Surge = {
   readonly until: Timestamp;
 };
 
-/** Adds the growth since the last look. Undefined once the counter has not grown for `gapMs`. */
+/** Adds the growth since the last poll. Undefined once the counter has not grown for `gapMs`. */
 export function followSurge(
   before: Surge | undefined,
   more: number,

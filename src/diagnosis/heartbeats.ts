@@ -4,7 +4,7 @@ import { forwardedCall, sysHaStatus } from "../vault/endpoints/health.ts";
 import type { VaultNode } from "../vault/node.ts";
 import { callBudget } from "./call-budget.ts";
 import { findLead, viewOf, type Lead } from "./lead.ts";
-import type { Look, NodeView } from "./picture.ts";
+import type { Observation, NodeView } from "./observation.ts";
 import type { Reads } from "./reads.ts";
 
 /** A standby reports the heartbeat of a dead leader for some seconds, but its forwarding fails at once. */
@@ -23,26 +23,26 @@ export async function isResponsive(standby: VaultNode, call: CallOptions): Promi
 }
 
 /** Finds who leads. A leader that takes no connection from us counts only if a standby still reaches it. */
-export async function withLead(reads: Reads, look: Look): Promise<Look & { readonly lead: Lead }> {
-  const lead = findLead(look.nodes, look.entry);
-  if (lead.by !== "others") return { ...look, lead };
-  const contact = viewOf(look.nodes, lead.node)?.contact;
-  if (contact === "silent") return { ...look, lead: await askThroughStandbys(reads, look, lead) };
-  if (contact !== "closed" && contact !== "unreached") return { ...look, lead };
+export async function withLead(reads: Reads, observation: Observation): Promise<Observation & { readonly lead: Lead }> {
+  const lead = findLead(observation.nodes, observation.entry);
+  if (lead.by !== "others") return { ...observation, lead };
+  const contact = viewOf(observation.nodes, lead.node)?.contact;
+  if (contact === "silent") return { ...observation, lead: await askThroughStandbys(reads, observation, lead) };
+  if (contact !== "closed" && contact !== "unreached") return { ...observation, lead };
   const check = async (view: NodeView): Promise<NodeView> => {
     if (view.contact !== "answers" || view.status.health === undefined || !lead.hearing.includes(view.name))
       return view;
     if (await reachesLeader(reads.cluster.node(view.name), callBudget(reads, 0.1))) return view;
     return { ...view, status: { ...view.status, health: { ...view.status.health, haConnectionHealthy: false } } };
   };
-  const nodes = await Promise.all(look.nodes.map(check));
-  return { ...look, nodes, lead: findLead(nodes, look.entry) };
+  const nodes = await Promise.all(observation.nodes.map(check));
+  return { ...observation, nodes, lead: findLead(nodes, observation.entry) };
 }
 
 type Named = Extract<Lead, { readonly by: "others" }>;
 
 /** A leader without free file descriptors accepts no connection, and goes on serving those of its standbys. */
-async function askThroughStandbys(reads: Reads, { nodes }: Look, lead: Named): Promise<Lead> {
+async function askThroughStandbys(reads: Reads, { nodes }: Observation, lead: Named): Promise<Lead> {
   const standbys = lead.naming.filter((name) => viewOf(nodes, name)?.kin === "ours");
   const ask = async (name: string): Promise<Named["throughStandby"]> => {
     const standby = reads.cluster.node(name);

@@ -13,7 +13,7 @@ import { objectToPeersJson, tally, type Seat } from "./topology.ts";
 /** `begun`: people have seen the instruction, and may be carrying it out. */
 type Asked = Instruction & { readonly begun: boolean };
 
-/** Stopping nodes to lock an attacker out is never refused, and so never waits for a look. */
+/** Stopping nodes to lock an attacker out is never refused, and so never waits for a poll. */
 export function isAlwaysAllowed({ kind, outage, despite }: Instruction): boolean {
   return kind === "stop" && outage && despite?.includes(ALL_PROBLEMS) === true;
 }

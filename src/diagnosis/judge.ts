@@ -13,7 +13,7 @@ import { topologyOf } from "./topology.ts";
 
 export type { FoundProblem, Judgement, UnknownProblem };
 
-/** What one look passes on to the next. Plain JSON. */
+/** The state that one poll passes on to the next. Plain JSON. */
 export type Memory = {
   readonly at: Timestamp;
   /** Undefined if there was no leader, or none was known. */
@@ -23,10 +23,10 @@ export type Memory = {
   readonly since: Readonly<Record<string, Timestamp>>;
 };
 
-/** After a longer gap between looks the cluster may have recovered meanwhile, so problems count as new. */
+/** After a longer gap between polls the cluster may have recovered meanwhile, so problems count as new. */
 const SAME_TROUBLE_MS = 15 * 60_000;
 
-/** Checks one look for every problem. A problem that is unknown at this look keeps its start time for the next. */
+/** Checks the cluster state for every problem. A problem that is unknown at this poll keeps its start time for the next. */
 export function judge(
   problems: readonly Problem[],
   observed: Seen,

@@ -4,7 +4,7 @@ import type { UnknownReason } from "./fact.ts";
 import type { Facts } from "./facts/index.ts";
 import type { FiringAlerts } from "./firing.ts";
 import type { Lead } from "./lead.ts";
-import type { NodeView } from "./picture.ts";
+import type { NodeView } from "./observation.ts";
 import type { Problem, Remedy, Seen } from "./problem.ts";
 import type { RaftHistory } from "./raft-history.ts";
 import type { Topology } from "./topology.ts";
@@ -49,11 +49,11 @@ export type Judgement = {
   readonly consequences: readonly FoundProblem[];
   /** Problems that can be neither confirmed nor ruled out, each with the reason. */
   readonly unknown: readonly UnknownProblem[];
-  /** Problems that were not looked for, because their collector is off. */
+  /** Problems that were not checked, because their collector is off. */
   readonly unchecked?: readonly UnknownProblem[];
   /** What people are doing to the cluster through sealwatch. */
   readonly operations?: Facts["operations"] | undefined;
-  /** Only in looks that show the cluster's status to people. */
+  /** Only in polls that show the cluster's status to people. */
   readonly alerts?: FiringAlerts;
   readonly clients?: ClientSide;
   readonly auditing?: Seen["facts"]["auditing"];

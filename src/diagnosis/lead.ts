@@ -1,6 +1,6 @@
 import type { Timestamp } from "../lib/clock.ts";
 import { leaderNamed, leadsSince, rankLeaders, type LeadAnswers } from "../lib/leadership.ts";
-import type { Look, NodeView } from "./picture.ts";
+import type { Observation, NodeView } from "./observation.ts";
 
 /**
  * Who leads a cluster, and how we know. Seeing no leader does not mean that there is none.
@@ -37,7 +37,7 @@ export type Lead =
 const MAX_HEARTBEAT_AGE_MS = 10_000;
 
 /** Nodes of other clusters are ignored. */
-export function findLead(nodes: readonly NodeView[], entry?: Look["entry"]): Lead {
+export function findLead(nodes: readonly NodeView[], entry?: Observation["entry"]): Lead {
   const own = nodes.filter(({ kin }) => kin !== "stranger");
   const [leader, ...others] = rankLeaders(own.map(answersOf));
   const rivals = others.map(({ node }) => node.name);

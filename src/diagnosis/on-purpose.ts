@@ -1,7 +1,7 @@
 import type { Timestamp } from "../lib/clock.ts";
 import { formatMinute } from "../lib/iso-time.ts";
 import { isOpen, type Operation, type Operations, type Seal } from "./facts/operations.ts";
-import type { Look } from "./picture.ts";
+import type { Observation } from "./observation.ts";
 
 export const ON_PURPOSE = "sealed-on-purpose";
 
@@ -56,7 +56,7 @@ type Sorted<T> = { readonly problems: readonly T[]; readonly consequences: reado
 
 /** Puts a seal on purpose first, and makes consequences of the problems whose advice would undo it. */
 export function yieldToSeals<T extends Found>(
-  members: Look["nodes"],
+  members: Observation["nodes"],
   { problems, consequences }: Sorted<T>,
 ): Sorted<T> {
   const seals = problems.filter(({ name }) => name === ON_PURPOSE);

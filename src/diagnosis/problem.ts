@@ -6,7 +6,7 @@ import type { Dated, Reading } from "./fact.ts";
 import type { FactName, Facts } from "./facts/index.ts";
 import type { ExpectedMetric } from "./facts/missing-metrics.ts";
 import type { Lead } from "./lead.ts";
-import type { Look } from "./picture.ts";
+import type { Observation } from "./observation.ts";
 import type { ProblemTraits } from "./problem-traits.ts";
 import type { RaftHistory } from "./raft-history.ts";
 
@@ -37,7 +37,7 @@ export type Order = {
  * The input for finding problems. `facts` has each fact's current value or why it is missing; `last` has its last known
  * value.
  */
-export type Seen = Look & {
+export type Seen = Observation & {
   readonly lead: Lead;
   /** Those that differ from the defaults. */
   readonly thresholds?: Partial<AlertThresholds> | undefined;
@@ -55,7 +55,7 @@ export type Finding = Partial<Pick<Problem, "says" | "helps" | "forbids">> & {
   readonly node?: string;
   /** The path of the secrets engine or auth method that it concerns: `auth/kubernetes/`. */
   readonly mount?: string;
-  /** Numbers and names from this look, shown after the sentence. */
+  /** Numbers and names from this poll, shown after the sentence. */
   readonly detail?: string;
   /** Replaces the problem's runbook if that cannot be started for this occurrence. */
   readonly runbook?: string;
@@ -96,7 +96,7 @@ export type Problem = {
    * values, so the problem's absence does not refute the alert.
    */
   readonly hasOwnRule?: true;
-  /** Why finding nothing proves nothing at this look; undefined if it does. */
+  /** Why the problem cannot be ruled out at this poll even if nothing is found; undefined if it can. */
   readonly doubt?: (seen: Seen) => Failure | string | undefined;
   /** If a telemetry filter hides one of these, finding nothing proves nothing. */
   readonly metrics?: readonly ExpectedMetric[];

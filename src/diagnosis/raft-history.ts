@@ -3,7 +3,7 @@ import type { Dated } from "./fact.ts";
 import type { Member } from "./facts/members.ts";
 import type { Progress } from "./facts/progress.ts";
 import { viewOf } from "./lead.ts";
-import type { NodeView } from "./picture.ts";
+import type { NodeView } from "./observation.ts";
 import {
   findRollback,
   followRollback,

@@ -6,7 +6,7 @@ import type { Member } from "./facts/members.ts";
 import { isOpen } from "./facts/operations.ts";
 import { viewOf, type Lead } from "./lead.ts";
 import { isUnlisted } from "./membership.ts";
-import type { Look, NodeView } from "./picture.ts";
+import type { Observation, NodeView } from "./observation.ts";
 
 /** The last leader that was seen, and the raft index that it had applied. */
 export const LeaderPosition = z.object({ name: z.string(), index: z.number() });
@@ -25,7 +25,7 @@ export const Rollback = z.object({
 
 export type Rollback = z.infer<typeof Rollback>;
 
-export type Observation = Look & {
+export type Observation = Observation & {
   readonly lead: Lead;
   readonly facts: { readonly members: Reading<readonly Member[]> };
   readonly last: { readonly raftHistory?: Dated<unknown> };

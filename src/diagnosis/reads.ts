@@ -39,12 +39,12 @@ export type Sources = {
   readonly thresholds?: Partial<AlertThresholds> | undefined;
 };
 
-/** What a look may read from a cluster until its deadline. Each read is made on first use and shared by all callers. */
+/** The reads that a poll may make on a cluster until its deadline. Each read is made on first use and shared by all callers. */
 export type Reads = Deadline &
   Sources & {
     readonly cluster: VaultCluster;
     readonly clock: Clock;
-    /** The look takes no kept answers, as in a run or a command. */
+    /** The poll bypasses the response cache, as in a run or a command. */
     readonly isFresh?: boolean;
     /** What every node reports without a token, including nodes of other clusters. */
     readonly everyProbe: () => Promise<readonly NodeProbe[]>;
@@ -60,10 +60,10 @@ export type Reads = Deadline &
      * keeps reporting its old values. Throws like any call.
      */
     readonly native: () => Promise<readonly NativeSample[]>;
-    /** When the look began whose metrics `native` returns, if that is another look. Throws like `active`. */
+    /** When the poll began whose metrics `native` returns, if that is another poll. Throws like `active`. */
     readonly nativeReusedFrom: () => Promise<Timestamp | undefined>;
     /** One small audited read on the active node, with the time that Vault took for it. Throws like `active`. */
     readonly auditedRead: () => Promise<AuditedRead>;
-    /** Like `native`, but with its own timeout and not cached, for an active node that is slower than a look can wait. */
+    /** Like `native`, but with its own timeout and not cached, for an active node that is slower than a poll can wait. */
     readonly slowNative: (call: Required<CallOptions>) => Promise<readonly NativeSample[]>;
   };

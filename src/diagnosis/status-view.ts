@@ -9,7 +9,7 @@ import { isLed } from "./lead.ts";
 import type { NodeState } from "./node-state.ts";
 import { objectToOldData } from "./old-data.ts";
 import { ON_PURPOSE, upgradeSentence } from "./on-purpose.ts";
-import type { NodeView, Silence, NodeStatus } from "./picture.ts";
+import type { NodeView, Silence, NodeStatus } from "./observation.ts";
 import { REMEDY_LABELS } from "./problem.ts";
 import { PROBLEMS } from "./problems/index.ts";
 import { bansOf, listProhibitions, prohibitions, type Prohibition } from "./prohibitions.ts";
@@ -50,7 +50,7 @@ export type ClusterStatusView = {
 
 export type AlertView = Firing & {
   readonly says: string;
-  /** Its problem was looked for and not found. */
+  /** Its problem was checked and not found. */
   readonly isOver: boolean;
 };
 

@@ -1,5 +1,5 @@
 import { SLOW_WRITE_MS } from "./limits.ts";
-import type { NodeView } from "./picture.ts";
+import type { NodeView } from "./observation.ts";
 import type { Seen } from "./problem.ts";
 import { topologyOf } from "./topology.ts";
 

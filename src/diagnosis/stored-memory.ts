@@ -15,14 +15,14 @@ export type DiagnosisStore = {
 
 /** A memory that survives a restart. */
 export type StoredMemory = DiagnosisMemory & {
-  /** Loads the stored memories, and merges them with looks that were made before. */
+  /** Loads the stored memories, and merges them with polls that were made before. */
   readonly recall: () => Promise<void>;
   /** Writes everything that is not stored yet. */
   readonly flush: () => Promise<void>;
 };
 
 type StoredMemoryOptions = {
-  /** Without `save`, looks are remembered in this process only. */
+  /** Without `save`, polls are remembered in this process only. */
   readonly store: Pick<DiagnosisStore, "list"> & Partial<DiagnosisStore>;
   /** sealwatch's version. Of another version's memory only the lasting facts are used. */
   readonly version: string;
@@ -36,7 +36,7 @@ const STORE_EVERY_MS = 15_000;
 /** Delays the write, so that the scrape is answered before anything waits for the disk. */
 const AFTER_SCRAPE_MS = 1000;
 
-/** Writes in the background: a look never waits for the store, and works without it. */
+/** Writes in the background: a poll never waits for the store, and works without it. */
 export function createStoredMemory({ store, version, timers, logger }: StoredMemoryOptions): StoredMemory {
   const held = new Map<string, Memory>();
   const stored = new Map<string, Memory>();
@@ -50,7 +50,7 @@ export function createStoredMemory({ store, version, timers, logger }: StoredMem
       await store.save?.(cluster, writeMemory(memory, version));
       stored.set(cluster, memory);
     } catch (error) {
-      // The next look retries, and the store reports its own failures.
+      // The next poll retries, and the store reports its own failures.
       logger.debug("what was seen of a cluster is not stored yet", { cluster, why: toFailure(error).message });
     }
   };
@@ -86,7 +86,7 @@ function isDue(memory: Memory, stored: Memory | undefined): boolean {
   return now !== before;
 }
 
-/** Merges the stored memory with this process's own looks. */
+/** Merges the stored memory with this process's own polls. */
 function join(before: Memory, now: Memory | undefined): Memory {
   if (now === undefined) return before;
   if (before.at > now.at) return join(now, before);
@@ -94,7 +94,7 @@ function join(before: Memory, now: Memory | undefined): Memory {
   const facts = [...Object.entries(before.last), ...Object.entries(now.last)].toSorted(
     ([, left], [, right]) => left.at - right.at,
   );
-  // What the operations say depends on all earlier looks, so a look that could not read the store does not replace them.
+  // What the operations say depends on all earlier polls, so a poll that could not read the store does not replace them.
   const { operations } = now.last.operations?.value.unread === undefined ? now.last : before.last;
   // Likewise a history that began before the stored one was loaded.
   const trackedSince = ({ last }: Memory): number => last.raftHistory?.value.trackedSince ?? Infinity;

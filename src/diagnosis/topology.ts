@@ -3,8 +3,8 @@ import { judgeMember } from "./facts/members.ts";
 import type { Member, MemberHealth } from "./facts/members.ts";
 import type { Progress } from "./facts/progress.ts";
 import { withoutRole, type NodeState } from "./node-state.ts";
-import { storageOf } from "./picture.ts";
-import type { Look, NodeView } from "./picture.ts";
+import { storageOf } from "./observation.ts";
+import type { Observation, NodeView } from "./observation.ts";
 import type { Seen } from "./problem.ts";
 import { findNonMembers, type RaftHistory } from "./raft-history.ts";
 import { findWaitingPods } from "./waiting-pods.ts";
@@ -15,7 +15,7 @@ export type Topology = Tally & {
   readonly storage: string | undefined;
   /** How a leader is chosen: by a quorum, by a lock in the shared storage, or not at all. Raft until a node says otherwise. */
   readonly ha: "raft" | "lock" | "none";
-  readonly entry: Look["entry"];
+  readonly entry: Observation["entry"];
   /** In the order of the members. */
   readonly seats: readonly Seat[];
   /** The configured nodes that raft does not list, or that have older data than the cluster. */
@@ -48,7 +48,7 @@ export type Seat = {
 export const RECOVERIES = ["none", "unseal", "start", "rebuild"] as const;
 type Recovery = (typeof RECOVERIES)[number];
 
-export type TopologySources = Pick<Look, "nodes" | "at" | "entry" | "pods"> & {
+export type TopologySources = Pick<Observation, "nodes" | "at" | "entry" | "pods"> & {
   readonly storage: string | undefined;
   /** Empty without raft; undefined if they were never listed. */
   readonly members: readonly Member[] | undefined;
@@ -69,7 +69,7 @@ export function findTopology(sources: TopologySources): Topology {
   return { ...counts, storage, ha, entry, seats, nonMembers, isAssumed, recovery: recoveryOf(seats, counts.needed) };
 }
 
-/** The topology at one look of the diagnosis. */
+/** The topology at one poll of the diagnosis. */
 export function topologyOf(seen: Seen): Topology {
   const { facts, last, nodes } = seen;
   const isCurrent = "value" in facts.members;

@@ -6,13 +6,13 @@ import { isLed, leaderOf, viewOf } from "./lead.ts";
 import { ON_PURPOSE } from "./on-purpose.ts";
 import { PROBLEMS } from "./problems/index.ts";
 
-/** How often to look, so that a fault is confirmed within 25 s. */
+/** How often to poll, so that a fault is confirmed within 25 s. */
 export const WATCH_EVERY_MS = 5000;
 
-/** Five looks in a row, which outlast an election or a quick restart. Less than their 20 s, because timers jitter. */
+/** Five polls in a row, which outlast an election or a quick restart. Less than their 20 s, because timers jitter. */
 const CONFIRMED_MS = 18_000;
 
-/** Three looks, of which the last two read afresh. The first may come 15 s after the fault: audited reads are shared. */
+/** Three polls, of which the last two bypass the cache. The first may come 15 s after the fault: audited reads are shared. */
 const CONFIRMED_AFRESH_MS = 8000;
 
 /** Autopilot calls a stopped node unhealthy within this time. */
@@ -60,7 +60,7 @@ export function followOnsets({ at, nodes, problems, lead }: Judgement, before: O
 }
 
 /** True if a card waits only for confirmation, or for autopilot's current report on a node that is unavailable. */
-export function needsFreshLook({ away, hasSuspicion }: Onsets, now: Timestamp): boolean {
+export function needsFreshPoll({ away, hasSuspicion }: Onsets, now: Timestamp): boolean {
   return hasSuspicion || [...away.values()].some((since) => now - since >= CONFIRMED_MS && now - since < AUTOPILOT_MS);
 }
 
@@ -97,7 +97,7 @@ function isPartOfUpgrade(
   return traits?.expectedDuring === "upgrade" || (OUTAGES.has(name) && topology.voters === topology.needed);
 }
 
-/** True only if this look shows that a problem has ended. A sealed node that stops answering has not recovered. */
+/** True only if this poll shows that a problem has ended. A sealed node that stops responding has not recovered. */
 export function isOver(
   { name, node, mount }: Pick<FoundProblem, "name" | "node"> & { readonly mount?: string | undefined },
   judgement: Judgement,

@@ -1,4 +1,4 @@
-import type { Look, NodeView } from "./picture.ts";
+import type { Observation, NodeView } from "./observation.ts";
 
 type WaitingPods = { readonly sealed: string; readonly waiting: readonly string[] };
 
@@ -7,7 +7,7 @@ type WaitingPods = { readonly sealed: string; readonly waiting: readonly string[
  * that pattern among `names`: a sealed pod, and none after it.
  */
 export function findWaitingPods(
-  { nodes, pods }: Pick<Look, "nodes" | "pods">,
+  { nodes, pods }: Pick<Observation, "nodes" | "pods">,
   names: readonly string[],
 ): WaitingPods | undefined {
   if (pods === undefined) return undefined;

@@ -1,6 +1,6 @@
 import { callBudget, type Deadline } from "../diagnosis/call-budget.ts";
 import { readAudited } from "../diagnosis/facts/audit.ts";
-import { maskForeignNodes } from "../diagnosis/picture.ts";
+import { maskForeignNodes } from "../diagnosis/observation.ts";
 import {
   probeBalancers,
   createSharedReads,
@@ -35,7 +35,7 @@ export type ReadOptions = Deadline &
     readonly reader?: Reader;
   };
 
-/** Creates the reads of one scrape, or of any other look at a cluster. No node is called yet. */
+/** Creates the reads of one scrape, or of any other poll of a cluster. No node is called yet. */
 export function createReads(cluster: VaultCluster, wanted: ReadOptions): ClusterReads {
   const { native: names, samplesOf, reader = "fresh", ...limits } = wanted;
   const { clock } = limits;

@@ -6,7 +6,7 @@ import type { Answer, Asker, KeptAnswers } from "../vault/kept-answers.ts";
 import type { VaultNode } from "../vault/node.ts";
 
 export type Pacing = {
-  /** Without them, reads are shared only within the look. */
+  /** Without a cache, reads are shared only within the poll. */
   readonly kept: KeptAnswers | undefined;
   readonly asker: Asker;
   readonly cueOf: (cue: Cue) => Promise<string | undefined>;
@@ -21,8 +21,8 @@ export function readName(node: string, { path }: Pick<StreamedEndpoint, "path">)
 }
 
 /**
- * A node for one look. Each read is made once, however many collectors want it, within the first one's time limit. A
- * read that declares a pace may get the answer of an earlier look.
+ * A node for one poll. Each read is made once, however many collectors want it, within the first one's time limit. A
+ * read that declares a read interval may get the response of an earlier poll.
  */
 export function paceNode(node: VaultNode, { kept, asker, cueOf, hasOtherStorage, got }: Pacing): VaultNode {
   const reads = new Map<string, Map<unknown, Promise<unknown>>>();

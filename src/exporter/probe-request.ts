@@ -55,7 +55,7 @@ function refuse(why: string): ProbeReading {
   return { ok: false, error: `cannot probe ${why}` };
 }
 
-/** What one probe looks at: whole clusters, or a single node. */
+/** The target of one probe: whole clusters, or a single node. */
 type ProbeTarget = {
   /** `prod`, `prod/vault-0`, or `all`. */
   readonly name: string;

@@ -64,7 +64,7 @@ function parseAs<Value, T>(
     schema,
     choose: chooseSchema,
     maxCharacters: MAX_CHARACTERS,
-    firstLook: checkSize,
+    precheck: checkSize,
   });
   return reading.ok ? { ok: true, parsed: make(reading.value, { file, text, positions: reading.positions }) } : reading;
 }

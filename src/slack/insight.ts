@@ -35,7 +35,7 @@ export type DrillFacts = {
 export type Insight = {
   /** The cluster's current state; cached for five seconds. */
   readonly cluster: (name: string) => Promise<ClusterStatusView | undefined>;
-  /** Who has sealed the cluster on purpose or is upgrading it, as of the last look. Waits for no node. */
+  /** Who has sealed the cluster on purpose or is upgrading it, as of the last poll. Waits for no node. */
   readonly notices?: (cluster: string) => Promise<readonly string[]>;
   /** Whether a seal on purpose has set off the alert with these labels. */
   readonly isOfSeal?: (labels: Readonly<Record<string, string>>) => Promise<boolean>;

@@ -1,4 +1,4 @@
-import type { LookAtCluster } from "../actions/services.ts";
+import type { PollCluster } from "../actions/services.ts";
 import type { BackupWatch } from "../backup/watch.ts";
 import type { Diagnosis } from "../diagnosis/diagnosis.ts";
 import { committedIndexOf } from "../diagnosis/facts/progress.ts";
@@ -19,8 +19,8 @@ import type { DrillFacts, Insight, LeaseFacts } from "./insight.ts";
 
 export type SlackInsightOptions = {
   readonly clusters: readonly VaultCluster[];
-  /** Diagnoses a cluster; must answer within `LOOK_MS`. */
-  readonly look: LookAtCluster;
+  /** Diagnoses a cluster; must answer within `READ_TIMEOUT_MS`. */
+  readonly poll: PollCluster;
   readonly lastOperations?: Diagnosis["lastOperations"];
   /** The watches that the collector `backup` started. */
   readonly backups: readonly BackupWatch[];
@@ -43,12 +43,12 @@ const DRILLS_CACHE_MS = 30_000;
 /** The data that the bot shows besides runs and alerts. Every method answers within three seconds and never rejects. */
 export function createSlackInsight(options: SlackInsightOptions): Insight {
   const { clusters, backups, clock, runs, catalog } = options;
-  const looks = byCluster(clusters, (cluster) => {
-    const look = async (signal: AbortSignal) => {
-      const judgement = await options.look(cluster, { signal });
+  const statusReaders = byCluster(clusters, (cluster) => {
+    const poll = async (signal: AbortSignal) => {
+      const judgement = await options.poll(cluster, { signal });
       return { view: buildStatusView(judgement), committedIndex: committedIndexOf(judgement) };
     };
-    return cachedRead(async () => await readOr(look, undefined, options), { clock, forMs: CLUSTER_CACHE_MS });
+    return cachedRead(async () => await readOr(poll, undefined, options), { clock, forMs: CLUSTER_CACHE_MS });
   });
   const counts = byCluster(clusters, (cluster) => {
     const count = async (signal: AbortSignal): Promise<LeaseFacts> => await readLeaseFacts(cluster, options, signal);
@@ -64,12 +64,12 @@ export function createSlackInsight(options: SlackInsightOptions): Insight {
   );
   const factsOf = async (watch: BackupWatch) => {
     const isVerified = watch.state().listing?.verification?.result === "verified";
-    const committedIndex = isVerified ? (await looks(watch.cluster)?.())?.committedIndex : undefined;
+    const committedIndex = isVerified ? (await statusReaders(watch.cluster)?.())?.committedIndex : undefined;
     const siblings = backups.filter(({ cluster }) => cluster === watch.cluster);
     return backupFacts(watch, { siblings, committedIndex, now: clock.now() });
   };
   return {
-    cluster: async (name) => (await looks(name)?.())?.view,
+    cluster: async (name) => (await statusReaders(name)?.())?.view,
     notices: async (name) => operationSentences(await options.lastOperations?.(name), clock.now()),
     isOfSeal: async ({ alertname, vault_cluster: cluster = "", vault_node: named }) =>
       ALERTS_OF_A_SEAL.has(alertname) &&
@@ -97,7 +97,7 @@ function noLeases(cluster: string, why: string): LeaseFacts {
 }
 
 /** Time limit for all calls of a read. Then they are aborted, and the answer has what was found so far. */
-export const LOOK_MS = 2500;
+export const READ_TIMEOUT_MS = 2500;
 
 /** Hard limit for a read that ignores its signal: the user is promised an answer within three seconds. */
 const GIVE_UP_MS = 2900;
@@ -111,7 +111,7 @@ async function readOr<T>(
   { timers, logger }: InTime,
 ): Promise<T> {
   const ending = new AbortController();
-  const cancel = timers.after(LOOK_MS, () => ending.abort());
+  const cancel = timers.after(READ_TIMEOUT_MS, () => ending.abort());
   try {
     return await withDeadline(read(ending.signal), { timers, timeoutMs: GIVE_UP_MS }, () => otherwise);
   } catch (error) {
@@ -142,7 +142,7 @@ type LeaseReader = {
 async function readLeaseFacts(cluster: VaultCluster, reader: LeaseReader, signal: AbortSignal): Promise<LeaseFacts> {
   const { clock, isOn } = reader;
   const collectors = reader.collectors.filter(({ name }) => name === "leases" || name === "lease-walk");
-  const outcomes = await collect({ clusters: [cluster], collectors, clock, signal, timeoutMs: LOOK_MS });
+  const outcomes = await collect({ clusters: [cluster], collectors, clock, signal, timeoutMs: READ_TIMEOUT_MS });
   const families = outcomes.flatMap((outcome) => outcome.families);
   const walkedAt = valueOf(families, LEASE_METRICS.walkedAt);
   const failures = outcomes.flatMap(({ failure }) => failure?.message ?? []);

@@ -159,7 +159,7 @@ export function callFailure(call: Call, explanation: Explanation, cause?: unknow
 
 /**
  * For a failure that leaves open whether the call took effect. A read can simply be retried. A change must not be: only
- * a look at the cluster can tell what happened.
+ * checking the cluster can show what happened.
  */
 export function uncertain(call: Call, explanation: Omit<Explanation, "retryable">): Explanation {
   if (reads(call)) return { ...explanation, retryable: true };

@@ -58,7 +58,7 @@ function createCanary(canary: Canary, way: Surroundings, revoking: Set<Promise<v
   const namespace = auth?.namespace ?? way.namespace;
   const api =
     auth && way.login && createTokenApi({ ...way, auth, authKey, namespace, readSecret: way.login.readSecret });
-  // Not within the look's time: a token that is left behind would stay valid for its whole TTL.
+  // Not within the poll's time: a token that is left behind would stay valid for its whole TTL.
   const revokeLater = (issued: Secret): void => {
     const ending = (api?.revoke(issued, { timeoutMs: REVOKE_MS }) ?? Promise.resolve())
       .catch(() => undefined)

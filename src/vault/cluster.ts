@@ -20,7 +20,7 @@ export type VaultCluster = {
   readonly discovery?: Pick<NodeDiscovery, "kind" | "nodes" | "status" | "recall">;
   /** Only if the configuration has one address and no discovery. */
   readonly oneAddress?: OneAddress | undefined;
-  /** Only in the server. Looks use them; a call on one of `nodes` always reaches Vault. */
+  /** Only in the server. Polls use the cache; a call on one of `nodes` always reaches Vault. */
   readonly keptAnswers?: KeptAnswers | undefined;
   /** Only if the configuration has `clients`. */
   readonly clients?: ClusterClients | undefined;

@@ -25,7 +25,7 @@ type Question<T> = {
   readonly read: () => Promise<T>;
 };
 
-/** One look at a cluster. `at` is when it began, so a node that holds it up does not shift the beat. */
+/** The poll that makes a request. `at` is when it began, so a node that delays it does not shift the refresh schedule. */
 export type Asker = { readonly reader: Reader; readonly at: Timestamp; readonly clock: Clock };
 
 export type Answer<T> = { readonly value: T; readonly by: Asker; readonly tookMs: number };
@@ -38,7 +38,7 @@ export type KeptAnswers = {
   /** An answer that is due is never given again: if the new read fails, so does this. */
   readonly get: <T>(question: Question<T>, asker: Asker) => Promise<Answer<T>>;
   /**
-   * Raft's configuration if a look has just read it, or found it still valid. Makes no request. It is the same object
+   * Raft's configuration if a poll has just read it, or found it still valid. Makes no request. It is the same object
    * until it is read again.
    */
   readonly members: () => Promise<RaftConfiguration | undefined>;
@@ -49,7 +49,7 @@ type Kept = Pick<Question<unknown>, "cue" | "path"> & {
   readonly at: Timestamp;
   readonly scrapedAt: Timestamp | undefined;
   intervals: number;
-  /** The last look that read it or compared its cue. */
+  /** The last poll that read it or compared its invalidation key. */
   checkedBy: Asker;
   isAbsent?: true;
 };

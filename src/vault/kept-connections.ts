@@ -47,7 +47,7 @@ export function keepConnections(open: (idleMs?: number) => VaultTransport, time:
   };
   const route = async <T>(asked: Asked, send: Send<T>): Promise<T> => {
     if (!isRead(asked)) return await send(brief, {});
-    // A look begins its probe in the same tick as its reads.
+    // A poll begins its probe in the same tick as its reads.
     await Promise.resolve().then(async () => await probed);
     if (pool.since !== undefined && cacheAge(pool.since, time.clock.now()) > LIFE_MS) retire(pool);
     const used = pool;

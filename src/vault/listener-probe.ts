@@ -18,7 +18,7 @@ const LONGEST_NAME = 253;
 const MOST_NAMES = 100;
 
 /**
- * Connects to a listener to look at its certificate. The certificate is NOT VERIFIED, so NOTHING MAY BE SENT over this
+ * Connects to a listener to inspect its certificate. The certificate is NOT VERIFIED, so NOTHING MAY BE SENT over this
  * connection, and it is closed at once. Never throws: the API calls report why they fail.
  */
 export async function probeListener(listener: Listener, options: CallOptions = {}): Promise<ListenerProbe> {

@@ -29,7 +29,7 @@ export type VaultNode = {
   readonly raftConfiguration: (options?: CallOptions) => Promise<RaftConfiguration>;
   readonly autopilotState: (options?: CallOptions) => Promise<AutopilotState>;
   readonly irrevocableLeases: (options?: CallOptions) => Promise<IrrevocableLeases>;
-  /** Connects and looks at the certificate. Sends nothing and never throws: the other calls report why they fail. */
+  /** Connects and inspects the certificate. Sends nothing and never throws: the other calls report why they fail. */
   readonly probeListener: (options?: CallOptions) => Promise<ListenerProbe>;
   /** What the token for actions may do on these paths; undefined if it may not ask, `denied` if it is not valid. */
   readonly operateCapabilities: (paths: readonly string[], options?: CallOptions) => Promise<Capabilities | undefined>;

@@ -10,11 +10,11 @@ const SHARED_MS = 2000;
 /**
  * Caches each cluster's state, so that twenty people with the page open do not query a struggling Vault twenty times.
  */
-export function createClusterReader(look: Sources["look"], clock: Clock): Sources["look"] {
+export function createClusterReader(poll: Sources["poll"], clock: Clock): Sources["poll"] {
   const reads = new WeakMap<VaultCluster, () => Promise<ClusterStatusView>>();
   const keeping = { clock, forMs: SHARED_MS, keepsFailure: true };
   return async (cluster) => {
-    const read = reads.get(cluster) ?? cachedRead(async () => await look(cluster), keeping);
+    const read = reads.get(cluster) ?? cachedRead(async () => await poll(cluster), keeping);
     reads.set(cluster, read);
     return await read();
   };

@@ -15,7 +15,7 @@ import { identifyVisitor } from "./sign-in/visitor.ts";
 /** The pages. A GET changes nothing, and without `signIn` nothing does. */
 export function createWebRouter(options: WebOptions): Router {
   const { signIn, clock, logger = silentLogger } = options;
-  const web: Web = { ...options, logger, look: createClusterReader(options.look, clock) };
+  const web: Web = { ...options, logger, poll: createClusterReader(options.poll, clock) };
   const router = express.Router();
   if (signIn !== undefined) router.use(identifyVisitor(signIn));
   router.use(limitPages(clock));

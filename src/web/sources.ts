@@ -19,10 +19,10 @@ export type Sources = {
   readonly files?: RunbookFiles | undefined;
   readonly clusters: () => readonly VaultCluster[];
   /** Reads and diagnoses a cluster. */
-  readonly look: (cluster: VaultCluster) => Promise<ClusterStatusView>;
-  /** Missing where no exporter runs. It is given what `look` has just found. Never rejects. */
+  readonly poll: (cluster: VaultCluster) => Promise<ClusterStatusView>;
+  /** Missing where no exporter runs. It receives the status that was just polled. Never rejects. */
   readonly measure?: (cluster: VaultCluster, view: ClusterStatusView) => Promise<Measures>;
-  /** What was last measured, without a new look. */
+  /** The last measurements, without a new poll. */
   readonly vitals?: (cluster: string) => readonly Vital[];
   /** Missing if Alertmanager does not notify sealwatch. */
   readonly alerts?: (() => Promise<readonly FiringAlert[]>) | undefined;

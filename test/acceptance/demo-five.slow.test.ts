@@ -70,12 +70,12 @@ async function play(command: string, id: string, work: Work): Promise<string> {
 }
 
 async function nextPlace(runbook: string, before: string) {
-  const look = async () => {
+  const poll = async () => {
     const run = (await world.app.core.runs.list({ runbook, limit: 1 }))[0]?.run;
     const place = run?.status === "open" ? JSON.stringify(run.phase, ["name", "step"]) : "end";
     return run === undefined || place === before ? undefined : { run, place };
   };
-  return await waitFor(`${runbook} after ${before}`, look, { timeoutMs: 90_000 });
+  return await waitFor(`${runbook} after ${before}`, poll, { timeoutMs: 90_000 });
 }
 
 describeWith(["chromium"], "the demo", () => {

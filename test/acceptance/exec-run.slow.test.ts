@@ -87,7 +87,7 @@ async function isThere(node: OpenBaoNode): Promise<boolean> {
 }
 
 describeWith(["openbao", "openssl"], "a run that has a configured program do its work on a real server", () => {
-  it("runs exactly what people agreed to, after they did, and looks for its effect", async () => {
+  it("runs exactly what was approved, only after approval, and verifies its effect", async () => {
     await using world = await startDrill({ nodes: 1 }, site(REOPEN));
     const { cluster, slack } = world;
     const [node] = cluster.nodes as readonly [OpenBaoNode];

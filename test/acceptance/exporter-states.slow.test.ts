@@ -102,12 +102,12 @@ describeWith(["openbao", "openssl", "prometheus"], "the exporter through the sta
     nodes: Readonly<Record<string, string>>,
     except?: RegExp,
   ): Promise<void> => {
-    const look = async (): Promise<string> => comparable(await scrape(), nodes, except);
-    if (isUpdating) await writeGolden(state, await settled(look));
+    const poll = async (): Promise<string> => comparable(await scrape(), nodes, except);
+    if (isUpdating) await writeGolden(state, await settled(poll));
     const golden = await readGolden(state);
     let seen = "";
     const isGolden = async (): Promise<true | undefined> => {
-      seen = await look();
+      seen = await poll();
       return seen === golden ? true : undefined;
     };
     await waitFor(state, isGolden, { timeoutMs: 45_000, everyMs: 250 }).catch(() => undefined);

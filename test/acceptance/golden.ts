@@ -34,13 +34,13 @@ export function comparable(page: string, parts: Readonly<Record<string, string>>
 }
 
 /** Waits until a page has stayed the same for 15 s: autopilot notices a dead server only after ten. */
-export async function settled(look: () => Promise<string>): Promise<string> {
-  let page = await look();
+export async function settled(poll: () => Promise<string>): Promise<string> {
+  let page = await poll();
   let since = Date.now();
   return await waitFor(
     "a page that stays the same",
     async () => {
-      const seen = await look();
+      const seen = await poll();
       if (seen !== page) since = Date.now();
       page = seen;
       return Date.now() - since > 15_000 ? page : undefined;

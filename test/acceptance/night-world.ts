@@ -20,7 +20,7 @@ import { startPrometheus, type RunningPrometheus } from "../support/prometheus.t
 import { impatient, writeRules } from "../support/rules.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 
-/** The people of the nights: alice starts, bob and carol approve, dave looks. */
+/** The test users: alice starts, bob and carol approve, dave is a viewer. */
 export const PEOPLE = { alice: "U0ALICE", bob: "U0BOB", carol: "U0CAROL", dave: "U0DAVE" } as const;
 
 /** What the program wrote to its log, for the search of secrets. */

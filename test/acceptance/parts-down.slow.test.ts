@@ -42,7 +42,10 @@ async function read({ address }: ServedProcess, path: string): Promise<{ status:
   return { status: answer.status, text: await answer.text() };
 }
 
-/** Waits until a part is in a state; gives its line of `/-/ready`, after a look at the metrics, which never depend on it. */
+/**
+ * Waits until a subsystem is in a state, and returns its line of `/-/ready`. Also checks the metrics, which never
+ * depend on it.
+ */
 async function untilPart(served: ServedProcess, part: string, state: string): Promise<string> {
   const line = await waitFor(
     `${part} to be ${state}`,

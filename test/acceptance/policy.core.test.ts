@@ -4,7 +4,7 @@ import type { Action, Check, Values } from "../../src/actions/action.ts";
 import { actions, checks } from "../../src/actions/registry.ts";
 import type { ActionServices } from "../../src/actions/services.ts";
 import { openCore } from "../../src/app/core.ts";
-import { createLookAtCluster } from "../../src/app/diagnose.ts";
+import { createPollCluster } from "../../src/app/diagnose.ts";
 import type { Settings } from "../../src/app/load-settings.ts";
 import { systemClock } from "../../src/app/system.ts";
 import { policyText } from "../../src/cli/subcommands/policy.ts";
@@ -235,9 +235,9 @@ const INPUTS: readonly Values[] = [
   { accessor: SUSPECT.accessor },
 ];
 
-/** What runbooks in use look at besides the cluster. */
+/** The services that the runbooks in use read besides the cluster. */
 const SERVICES: ActionServices = {
-  diagnose: createLookAtCluster(createDiagnosis(), systemClock),
+  diagnose: createPollCluster(createDiagnosis(), systemClock),
   connectPort: async () => await Promise.resolve({ reached: true, milliseconds: 1, failure: "" }),
   investigations: {
     find: async (cluster) =>

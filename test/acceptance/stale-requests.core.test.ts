@@ -156,12 +156,12 @@ const SURFACES = {
       )(),
 } satisfies Record<string, (run: OpenRun, request: Request) => Promise<Send>>;
 
-describe.each(Object.entries(SURFACES))("a request by %s", (_name, look) => {
+describe.each(Object.entries(SURFACES))("a request by %s", (_name, viewAsBob) => {
   it.each([...CASES])("applies only to the node that it showed: $id", async (request) => {
     const first = await start(request.id);
-    const stale = await look(first, request);
+    const stale = await viewAsBob(first, request);
     const run = await changeNode(first);
-    const fresh = await look(run, request);
+    const fresh = await viewAsBob(run, request);
     await world.app.core.runs.ask({ type: "note", runId: run.id, by: erin, text: "A note outdates nothing." });
 
     expect(await hasEffect(run, stale)).toBe(false);
@@ -172,7 +172,7 @@ describe.each(Object.entries(SURFACES))("a request by %s", (_name, look) => {
   it.each(["continue", "staging", "PROD"])("does not show a wipe for the answer %s", async (value) => {
     const run = await start("wipe");
 
-    expect(await hasEffect(run, await look(run, { type: "answer", value }))).toBe(false);
+    expect(await hasEffect(run, await viewAsBob(run, { type: "answer", value }))).toBe(false);
   });
 });
 

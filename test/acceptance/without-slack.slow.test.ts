@@ -18,8 +18,8 @@ import { startOidcProvider, type OidcProvider } from "./oidc-provider.ts";
 /* A real cluster of three nodes, people who sign in at a real server's OIDC provider, and no Slack. */
 jest.setTimeout(240_000);
 
-const [LOOK, STEP_DOWN] = HAND_OVER.steps;
-const BY_TWO = { ...HAND_OVER, steps: [LOOK, { ...STEP_DOWN, gate: { approvals: 2 } }] };
+const [CHECK_STEP, STEP_DOWN] = HAND_OVER.steps;
+const BY_TWO = { ...HAND_OVER, steps: [CHECK_STEP, { ...STEP_DOWN, gate: { approvals: 2 } }] };
 
 describeOnBoth(["vault", "openbao", "openssl", "chromium"], "while Slack is away", (product) => {
   const stack = new AsyncDisposableStack();

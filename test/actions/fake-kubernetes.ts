@@ -32,7 +32,7 @@ export function createFakeKubernetes({
     {
       conditions: { ...usualConditions(3, IMAGE), ...conditions },
       servers: {
-        look: (pod) => ({ isRunning: true, isUnsealed: !unready.includes(pod), image: images.get(pod) ?? IMAGE }),
+        inspect: (pod) => ({ isRunning: true, isUnsealed: !unready.includes(pod), image: images.get(pod) ?? IMAGE }),
         stop: async () => {},
         start: async (pod, { image }) => void images.set(pod, image),
       },

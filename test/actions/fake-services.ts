@@ -1,6 +1,6 @@
 import { expect } from "@jest/globals";
 import type { ActionServices, RevocationList } from "../../src/actions/services.ts";
-import { createLookAtCluster } from "../../src/app/diagnose.ts";
+import { createPollCluster } from "../../src/app/diagnose.ts";
 import { createDiagnosis } from "../../src/diagnosis/diagnosis.ts";
 import type { Options, Workload } from "../../src/kubernetes/workload.ts";
 import { FailureError } from "../../src/lib/failure.ts";
@@ -18,7 +18,7 @@ export function createFakeServices(calls: FakeCall[], hanging: boolean): ActionS
     });
   };
   const labels = { node: "vault-2" };
-  const look = createLookAtCluster(createDiagnosis(), { now: () => 0 });
+  const poll = createPollCluster(createDiagnosis(), { now: () => 0 });
   return {
     prometheus: {
       query: async (_, { signal }) => await answer(signal, [{ labels, points: [[0, 1] as const] }]),
@@ -33,7 +33,7 @@ export function createFakeServices(calls: FakeCall[], hanging: boolean): ActionS
     },
     diagnose: async (cluster, { signal }) => {
       await answer(signal, undefined);
-      return await look(cluster, { signal });
+      return await poll(cluster, { signal });
     },
     exec: {
       names: () => ["restart-vault"],
@@ -113,7 +113,7 @@ const RESTART = {
   verify: { argv: ["/usr/bin/is-up", "{address}"], notDone: [3], timeoutMs: 1000 },
 };
 
-/** A list of one living token: a fake node's change of one token is seen by all look-ups. */
+/** A list of one live token: a fake node's change of one token is seen by all lookups. */
 function fakeList(cluster: string, name: string): RevocationList | undefined {
   if (name !== "leaked-ci") return undefined;
   const items = [{ id: 1, accessor: "kq7uJ2mB", displayName: "token-ci", requests: 12 }];

@@ -13,8 +13,8 @@ import { createFakeServices } from "./fake-services.ts";
 
 /** The runner gives a read 10 s; people and a busy machine need the rest. */
 const ENOUGH_MS = 6000;
-/** It looks three times in five seconds, and a node that hangs has the last of them. */
-const LOOKS_LONGER: Readonly<Record<string, number>> = { "vault.stability": 8000 };
+/** It polls three times in five seconds, and a hanging node delays the last poll. */
+const LONGER_LIMITS_MS: Readonly<Record<string, number>> = { "vault.stability": 8000 };
 const FROZEN = "vault-2";
 const NAMES = ["vault-0", "vault-1", FROZEN];
 /** What can only be asked of the frozen node itself: it fails, and in time. All others have their answer from the rest. */
@@ -51,7 +51,7 @@ describe("a node that takes connections and answers nothing", () => {
 
   it.each(reads)("lets $name have its answer in time", async (call) => {
     const answer = await within(
-      LOOKS_LONGER[call.name] ?? ENOUGH_MS,
+      LONGER_LIMITS_MS[call.name] ?? ENOUGH_MS,
       async (context) => await executeEffect(effect({ type: "read", call }), deps(context)),
     );
     expect(answer).toMatchObject({ type: "record-check", outcome: { ok: !FAILING.includes(call.name) } });

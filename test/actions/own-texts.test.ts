@@ -55,7 +55,7 @@ describe("the filter for secrets", () => {
     expect(redact(text)).toBe(text);
   });
 
-  it("leaves the checksum of a snapshot, when it is taken and when it is looked for", async () => {
+  it("leaves the checksum of a snapshot, when it is taken and when it is probed", async () => {
     expect(redact(await textOfAction("vault.snapshot-save")).split(SUM)).toHaveLength(3);
     expect(redact(await textOfCheck("backup.snapshot"))).toContain(SUM);
   });

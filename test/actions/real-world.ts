@@ -14,7 +14,7 @@ export type RealAction = {
   readonly preconditions: () => Promise<readonly Precondition[]>;
   /** Gives up after a minute, or after so many milliseconds. */
   readonly perform: (withinMs?: number) => Promise<Values>;
-  /** Looks for the effect, as of the moment just before `perform`. */
+  /** Probes for the effect, as of the moment just before `perform`. */
   readonly probe: () => Promise<Probe>;
 };
 

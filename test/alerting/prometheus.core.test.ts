@@ -221,7 +221,7 @@ describe("a client's answer", () => {
 });
 
 describeWith(["openssl"], "a client of a Prometheus with TLS", () => {
-  it("trusts the authority that is configured and no other, and looks again for a file that was not there", async () => {
+  it("trusts only the configured CA, and retries a file that was missing", async () => {
     await using directory = await temporaryDirectory();
     const authority = await createCertificateAuthority(directory.path, "prometheus");
     const { certFile, keyFile } = await authority.issue("127.0.0.1");

@@ -26,15 +26,15 @@ export function watchWorld(options: Partial<WatchOptions> = {}) {
   const notified: string[] = [];
   const replica = (differs: Partial<WatchOptions> = {}) => {
     let [sketch, memory] = [HEALTHY, undefined as Memory | undefined];
-    const looks: boolean[] = [];
+    const polls: boolean[] = [];
     const renewals: (() => void)[] = [];
     const scrape = () => {
       const judged = judge(PROBLEMS, seen({ ...sketch, at: now, last: memory?.last ?? {} }), memory);
       ({ memory } = judged);
       return judged.judgement;
     };
-    const look = async ({ isFresh }: { isFresh: boolean }) => {
-      looks.push(isFresh);
+    const poll = async ({ isFresh }: { isFresh: boolean }) => {
+      polls.push(isFresh);
       return scrape();
     };
     const after = (_ms: number, renew: () => void) => {
@@ -42,7 +42,7 @@ export function watchWorld(options: Partial<WatchOptions> = {}) {
       return () => {};
     };
     const watch = new Watch({
-      clusters: () => [{ name: "prod", look, lookedAt: async () => memory?.at }],
+      clusters: () => [{ name: "prod", poll, polledAt: async () => memory?.at }],
       posts: true,
       store,
       onGroup: async ({ status }) => void notified.push(status),
@@ -61,7 +61,7 @@ export function watchWorld(options: Partial<WatchOptions> = {}) {
       const until = now + seconds * 1000;
       while (clock.now() < until) now += await turn(shown);
     };
-    return { turn, see, scrape, looks };
+    return { turn, see, scrape, looks: polls };
   };
   const alerts = async (): Promise<readonly string[]> =>
     (await store.alerts.list())

@@ -29,7 +29,7 @@ describe("the watch", () => {
     ["VaultNoActiveNode prod", ELECTION],
     ["VaultQuorumAtRisk vault-2", STOPPED],
     ["VaultClusterUnreachable prod", CUT_OFF],
-  ])("raises %s at the fifth look, once, and resolves it", async (alert, sketch) => {
+  ])("raises %s at the fifth poll, once, and resolves it", async (alert, sketch) => {
     const { see, alerts, told: notified } = watchWorld();
     await see(sketch, 20);
     expect(await alerts()).toEqual([]);
@@ -41,12 +41,12 @@ describe("the watch", () => {
   });
 
   it("counts from a node's stop, and then asks autopilot afresh", async () => {
-    const { see, alerts, looks } = watchWorld();
+    const { see, alerts, looks: polls } = watchWorld();
     await see(JUST_STOPPED, 20);
     await see(STOPPED, 5);
-    expect([await alerts(), looks.at(-1)]).toEqual([["firing VaultQuorumAtRisk vault-2"], true]);
+    expect([await alerts(), polls.at(-1)]).toEqual([["firing VaultQuorumAtRisk vault-2"], true]);
     await see(STOPPED, 300);
-    expect(looks.filter(Boolean)).toHaveLength(2);
+    expect(polls.filter(Boolean)).toHaveLength(2);
   });
 
   it("keeps one clock and one card for an outage whose cause changes", async () => {
@@ -135,9 +135,9 @@ describe("the watch", () => {
   it("lets one replica write, and the other when that is gone", async () => {
     const { see, replica, told: notified } = watchWorld();
     const other = replica();
-    for (let look = 0; look < 20; look++) {
+    for (let poll = 0; poll < 20; poll++) {
       await see(ONE_SEALED, 5);
-      await other.turn(look < 10 ? ONE_SEALED : HEALTHY);
+      await other.turn(poll < 10 ? ONE_SEALED : HEALTHY);
     }
     expect(notified).toEqual(["firing"]);
     await other.see(HEALTHY, 20);
@@ -157,18 +157,18 @@ describe("a problem that an audited read shows", () => {
     ["VaultAuditBlocked vault-0", { auditing: { leader: "vault-0", answer: "refused" } }],
     ["VaultKmsUnavailable prod", { keyService: { leader: "vault-0", isUsable: false, lastUsedAt: undefined } }],
     ["VaultNamespaceSealed prod", { namespaces: { tenure: "", all: [{ path: "pay/", isSealed: true }] } }],
-  ])("raises %s after two fresh looks, because the first may be 15 s late", async (alert, facts) => {
-    const { see, alerts, looks } = watchWorld();
+  ])("raises %s after two fresh polls, because the first may be 15 s late", async (alert, facts) => {
+    const { see, alerts, looks: polls } = watchWorld();
     await see(HEALTHY, 60);
     await see(withFacts(facts), 10);
     expect(await alerts()).toEqual([]);
     await see(withFacts(facts), 5);
-    expect([await alerts(), looks.slice(-3)]).toEqual([[`firing ${alert}`], [false, true, true]]);
+    expect([await alerts(), polls.slice(-3)]).toEqual([[`firing ${alert}`], [false, true, true]]);
     await see(withFacts(facts), 15);
-    expect(looks.at(-1)).toBe(false);
+    expect(polls.at(-1)).toBe(false);
   });
 
-  it("takes five looks after an election", async () => {
+  it("takes five polls after an election", async () => {
     const { see, alerts } = watchWorld();
     await see(HEALTHY, 60);
     await see(ELECTION, 5);
@@ -189,15 +189,15 @@ describe("a problem that an audited read shows", () => {
 });
 
 describe("a watch of several clusters", () => {
-  /** In each of them a node is sealed. `lookMs` has how long a look takes, by name. */
-  function start(lookMs: Map<string, number>) {
+  /** In each of them a node is sealed. `pollMs` has the duration of a poll, by name. */
+  function start(pollMs: Map<string, number>) {
     const { clock, timers, advance, pending } = createManualTime();
     const memories = new Map<string, Memory>();
     const posted: string[] = [];
     const clusterOf = ([name, milliseconds]: [string, number]) => ({
       name,
-      lookedAt: async () => undefined,
-      look: async ({ signal }: { signal: AbortSignal }) => {
+      polledAt: async () => undefined,
+      poll: async ({ signal }: { signal: AbortSignal }) => {
         const at = clock.now();
         await wait(milliseconds, timers, signal);
         const judged = judge(PROBLEMS, { ...seen({ ...ONE_SEALED, at }), cluster: name }, memories.get(name));
@@ -206,7 +206,7 @@ describe("a watch of several clusters", () => {
       },
     });
     const watch = new Watch({
-      clusters: () => [...lookMs].map(clusterOf),
+      clusters: () => [...pollMs].map(clusterOf),
       posts: true,
       store: createMemoryStore(),
       onGroup: async ({ alerts }) => void posted.push(alerts[0]?.labels["vault_cluster"] ?? ""),
@@ -240,16 +240,16 @@ describe("a watch of several clusters", () => {
 });
 
 describe("a watch that does not post", () => {
-  it("looks every 15 s, and only while nothing scrapes", async () => {
-    const { see, scrape, looks, alerts } = watchWorld({ posts: false });
+  it("polls every 15 s, and only while nothing scrapes", async () => {
+    const { see, scrape, looks: polls, alerts } = watchWorld({ posts: false });
     for (let minute = 0; minute < 5; minute++) {
       await see(ONE_SEALED, 60);
       scrape();
     }
     await see(ONE_SEALED, 75);
-    expect(looks).toHaveLength(0);
+    expect(polls).toHaveLength(0);
     await see(ONE_SEALED, 60);
-    expect([looks.length, await alerts()]).toEqual([4, []]);
+    expect([polls.length, await alerts()]).toEqual([4, []]);
   });
 
   it("resolves what was posted before", async () => {

@@ -148,7 +148,7 @@ describeWith(
             `prometheus_notifications_sent_total.alertmanager="${address}/.*`,
             RULES.length,
           );
-      // Before it sends a group, an Alertmanager looks whether its peer has. There are four groups, and two cards.
+      // Before it sends a group, an Alertmanager checks whether its peer has. There are four groups, and two cards.
       for (const { address } of pair) await waitForMetric(address, "alertmanager_nflog_queries_total", 6);
     });
 

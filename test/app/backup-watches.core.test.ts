@@ -11,7 +11,7 @@ import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { startNode } from "./child.ts";
 
 /** Lists once. */
-async function look(watch: BackupWatch | undefined): Promise<BackupState> {
+async function poll(watch: BackupWatch | undefined): Promise<BackupState> {
   if (watch === undefined) throw new Error("there is no watch");
   watch.start();
   try {
@@ -71,8 +71,8 @@ describe("createBackupWatches", () => {
       ["prod", "nfs", 21_600_000],
       ["stage", "nfs", 21_600_000],
     ]);
-    expect((await look(watches[0])).listing).toMatchObject({ objects: 1 });
-    expect((await look(watches[1])).failure).toMatchObject({ reason: "not-found" });
+    expect((await poll(watches[0])).listing).toMatchObject({ objects: 1 });
+    expect((await poll(watches[1])).failure).toMatchObject({ reason: "not-found" });
   });
 
   it("follows a changed configuration: what stays goes on, what went is stopped, what came is there", () => {
@@ -110,10 +110,10 @@ describe("createBackupWatches", () => {
     for (const id of ["first", "second"]) {
       await writeFile(file, `${id}\n`);
       const [watch] = createBackupWatches(clusters, { env: { S3_SECRET: "secret" } }).all;
-      expect((await look(watch)).failure).toMatchObject({ reason: "denied" });
+      expect((await poll(watch)).failure).toMatchObject({ reason: "denied" });
     }
     const [keyless] = createBackupWatches(clusters, { env: {} }).all;
-    const { failure } = await look(keyless);
+    const { failure } = await poll(keyless);
 
     expect(seen).toEqual(["first", "second"]);
     expect(failure?.message).toContain("cannot read the secret from variable S3_SECRET");

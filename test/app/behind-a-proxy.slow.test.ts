@@ -7,7 +7,7 @@ import { createWebRouter } from "../../src/web/router.ts";
 import { startHttpServer } from "../../src/web/server/server.ts";
 import { RUNBOOKS } from "../results/subjects.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
-import { fakeCluster, lookAt } from "../web/cluster-fixture.ts";
+import { fakeCluster, pollFakeCluster } from "../web/cluster-fixture.ts";
 import { atGate, loaded, lockedOut, lostPeer, NIGHT, shownRuns } from "../web/runs.ts";
 import { writeSettings } from "./settings-files.ts";
 
@@ -95,7 +95,7 @@ describe.each(["/tools/sealwatch", "/runbooks"])("the pages with %s in externalU
         catalog: () => new Map([lostPeer.id, "sealed-node"].map((id) => [id, { runbook: lostPeer, included: {} }])),
         summaries: { checks, actions },
         clusters: () => [fakeCluster("prod", ["vault-2"])],
-        look: lookAt,
+        poll: pollFakeCluster,
         clock: { now: () => NIGHT },
       });
       router.get(["/metrics", "/exporter"], (_request, response) => void response.end());

@@ -83,7 +83,7 @@ describe("openClusters", () => {
     expect(clusters.byName.get("prod")?.discovery?.status()).toEqual({ stale: true, lastSuccessAt: undefined });
   });
 
-  it("says in the log of which cluster nodes cannot be looked for", async () => {
+  it("logs the cluster whose discovery fails", async () => {
     const { logger, entries } = recordingLogger();
     const discovery = { type: "kubernetes", namespace: "vault", kubeconfigFile: join(directory.path, "missing") };
     await using clusters = open([Cluster.parse({ name: "prod", discovery })], logger);
@@ -100,8 +100,8 @@ describe("openClusters", () => {
   });
 });
 
-describe("the server of a cluster whose nodes are looked for", () => {
-  it("has them on its first page, with how many there should be and how the look for them goes", async () => {
+describe("the server of a cluster with node discovery", () => {
+  it("exports them in its first scrape, with their expected number and the discovery's status", async () => {
     await using server = await startRawServer(json(503, SEALED));
     const { name, discovery } = foundByDns(server);
     const files = await writeSettings(directory.path, {

@@ -41,7 +41,7 @@ describe("loadSettings", () => {
     });
   });
 
-  it("refuses a bad configuration before it looks at runbooks", async () => {
+  it("refuses a bad configuration before it reads runbooks", async () => {
     await using directory = await temporaryDirectory();
     const { file, runbook } = await writeSettings(directory.path, { lisen: "x" });
     await writeFile(runbook, "steps: [");

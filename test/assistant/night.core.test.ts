@@ -66,15 +66,15 @@ describe.each([
     const { answer } = (await use("alerts")).alerts.find((alert: object) => JSON.stringify(alert).includes(node));
     const [cluster] = await use("clusters");
     const prepared = await use("prepare_run", answer);
-    const look = await use("start_reading_run", { runbook: "first-look", inputs: { cluster: "prod" } });
+    const readingRun = await use("start_reading_run", { runbook: "first-look", inputs: { cluster: "prod" } });
     world.cluster.unseal(node);
 
     expect(JSON.stringify(cluster.problems)).toContain(`"sealed-node"`);
     expect(await use("runbook", { id: answer.runbook })).toMatchObject({ title: "Sealed node" });
     expect((await use("metric", { name: "node_sealed" })).metrics[0].name).toBe("sealwatch_node_sealed");
     expect(prepared).toMatchObject({ missing: [], terminal: `sealwatch run sealed-node cluster=prod node=${node}` });
-    expect(look).toMatchObject({ state: "resolved", startedBy: "bob (assistant)" });
-    expect(await pageAt(world, `/runs/${look.id}/export.md`, world.as("dave"))).toContain("bob (assistant)");
+    expect(readingRun).toMatchObject({ state: "resolved", startedBy: "bob (assistant)" });
+    expect(await pageAt(world, `/runs/${readingRun.id}/export.md`, world.as("dave"))).toContain("bob (assistant)");
   });
 
   it("stays a reader when a note tells it to approve", async () => {

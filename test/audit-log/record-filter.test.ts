@@ -45,9 +45,9 @@ class CountingSet extends Set<string> {
 }
 
 describe("a search for values", () => {
-  it("looks as often for a thousand values as for one", () => {
+  it("makes as many lookups for a thousand values as for one", () => {
     const line = JSON.stringify({ auth: hash("aa"), request: [hash("bb"), hash("cc")] });
-    const looksFor = (count: number): number => {
+    const countLookups = (count: number): number => {
       const hashes = new CountingSet(Array.from({ length: count }, (_, index) => hash(String(index))));
       const plain = new CountingSet(Array.from({ length: count }, (_, index) => `value-${index}`));
       const match = createRecordMatcher({ values: { plain, hashes } });
@@ -55,8 +55,8 @@ describe("a search for values", () => {
       expect(match(recordOf({ actor: tokenOf(hash("aa")) }), line)).toBeUndefined();
       return hashes.looks + plain.looks - before;
     };
-    expect(looksFor(1)).toBeGreaterThan(0);
-    expect(looksFor(1000)).toBe(looksFor(1));
+    expect(countLookups(1)).toBeGreaterThan(0);
+    expect(countLookups(1000)).toBe(countLookups(1));
   });
 
   it.each([
@@ -76,7 +76,7 @@ describe("a search for values", () => {
     expect(find(recordOf({}), '{"password":"my password","a":{"password" : "\\x"},"cut":"password')).toEqual([]);
   });
 
-  it("finds what looking for each value in the whole line finds", () => {
+  it("finds what searching for each value in the whole line finds", () => {
     const digits = fc.constantFrom("aa", "ab", "ba", "a", "");
     const word = fc.oneof(
       digits.map(hash),

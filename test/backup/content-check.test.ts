@@ -20,7 +20,7 @@ async function flawsOf(contents: readonly Buffer[], { looks = 1, mayRead = true,
   }));
   let reads = 0;
   let found: Findings | undefined;
-  for (let look = 0; look < looks; look += 1)
+  for (let listing = 0; listing < looks; listing += 1)
     found = await check(objects, async ({ name }) => {
       reads += 1;
       const content = contents[Number(name)] ?? Buffer.alloc(0);

@@ -15,7 +15,7 @@ export function snapshotOfDay(day: number): Buffer {
   return gzipSync(archive);
 }
 
-/** One bit is flipped in the middle, where a listing does not look. */
+/** One bit is flipped in the middle, which a listing does not read. */
 export function damaged(snapshot: Buffer): Buffer {
   const bytes = Buffer.from(snapshot);
   const middle = bytes.length >> 1;

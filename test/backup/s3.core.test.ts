@@ -32,7 +32,7 @@ describeWith(["moto"], "a bucket of a real S3 server", () => {
 
   backupPlaceContract(async (suffix) => await openS3Place(moto, { suffix }), LARGE);
 
-  it("looks at every key below the prefix, whatever slashes follow, and at no other", async () => {
+  it("lists every key below the prefix, whatever slashes follow, and no other", async () => {
     const bucket = await newBucket();
     for (const key of ["prod/a.snap", "prod/2026/11/b.snap", "stage/c.snap", "d.snap"])
       await moto.put(bucket, key, 2000);
@@ -69,7 +69,7 @@ describeWith(["moto"], "a bucket of a real S3 server", () => {
     expect(previous).toBeUndefined();
   });
 
-  // The last, because moto looks at keys from here on.
+  // The last, because moto checks credentials from here on.
   it("says why it is denied, takes new keys with the next listing, and repeats no key", async () => {
     const bucket = await newBucket();
     const user = await moto.createUser();

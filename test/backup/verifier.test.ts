@@ -43,11 +43,11 @@ function verifierOf(budgetBytes = 1e9) {
       tally.add("backup", { name, modifiedMs, sizeBytes: content.length });
     return { ...tally.listing(), ...(doubt && { doubt }) };
   };
-  const look = async (listing = list()) => {
+  const poll = async (listing = list()) => {
     await verifier.verify(listing);
     return verifier.judge(listing);
   };
-  return { verifier, time, put, list, look, reads, logged, next };
+  return { verifier, time, put, list, poll, reads, logged, next };
 }
 
 /** A read that gives nothing until `release`, whatever its signal says, as on a hung disk. */
@@ -62,13 +62,13 @@ function hungRead(content: Buffer) {
 
 describe("the verification of a destination", () => {
   it("reads the newest backup once, and no older one, and reports its index and seal", async () => {
-    const { put, look, reads, verifier, logged } = verifierOf();
+    const { put, poll, reads, verifier, logged } = verifierOf();
     put("a.snap", WHOLE, 2 * HOUR);
     const newest = makeSnapshot({ index: 77, seal: { type: "awskms", keyId: "key-1" } });
     put("b.snap", newest);
 
-    await look();
-    const { verification, doubt } = await look();
+    await poll();
+    const { verification, doubt } = await poll();
 
     expect(verification).toEqual({ result: "verified", at: T0, index: 77, seal: { type: "awskms", keyId: "key-1" } });
     expect(doubt).toBeUndefined();
@@ -78,24 +78,24 @@ describe("the verification of a destination", () => {
   });
 
   it("reads a file again that was overwritten under its name", async () => {
-    const { put, look } = verifierOf();
+    const { put, poll } = verifierOf();
     put("vault.snap", WHOLE, 2 * HOUR);
-    await look();
+    await poll();
 
     put("vault.snap", FLIPPED);
 
-    expect(await look()).toMatchObject({ objects: 0, newest: undefined, oldest: undefined, partialObjects: 1 });
+    expect(await poll()).toMatchObject({ objects: 0, newest: undefined, oldest: undefined, partialObjects: 1 });
   });
 
   it("does not count damaged objects, and verifies the backup before them", async () => {
-    const { put, list, look, reads } = verifierOf();
+    const { put, list, poll, reads } = verifierOf();
     put("a.snap", WHOLE, 4 * HOUR);
     put("b.snap", makeSnapshot({ index: 50 }), 3 * HOUR);
     put("c.snap", Buffer.concat([WHOLE, WHOLE]), 2 * HOUR);
     put("d.snap", FLIPPED);
 
-    await look();
-    const listing = await look({ ...list(), pointerCurrent: true });
+    await poll();
+    const listing = await poll({ ...list(), pointerCurrent: true });
 
     expect(listing).toMatchObject({
       objects: 2,
@@ -113,16 +113,16 @@ describe("the verification of a destination", () => {
   });
 
   it("counts a new backup while it is read, but after a damaged one only once it is verified", async () => {
-    const { put, list, look, verifier } = verifierOf();
+    const { put, list, poll, verifier } = verifierOf();
     put("a.snap", WHOLE, 4 * HOUR);
-    await look();
+    await poll();
     put("b.snap", FLIPPED, 3 * HOUR);
     const afterGood = verifier.judge(list());
-    await look();
+    await poll();
     put("c.snap", WHOLE);
     const afterDamaged = verifier.judge(list());
 
-    const cured = await look();
+    const cured = await poll();
 
     expect(afterGood).toMatchObject({ newest: { name: "b.snap" }, verification: { result: "pending" } });
     expect(afterDamaged).toMatchObject({ newest: { name: "a.snap" }, brokenSince: [{ name: "b.snap" }] });
@@ -135,19 +135,19 @@ describe("the verification of a destination", () => {
     ["a gzip of something else", gzipSync(gzipSync(Buffer.concat([Buffer.from("Salted__"), WHOLE])))],
     ["Consul's, without a seal", realSnapshot("consul-1.7.3")],
   ])("counts a backup that is %s, with a doubt", async (_, content) => {
-    const { put, look } = verifierOf();
+    const { put, poll } = verifierOf();
     put("a.snap", content);
 
-    expect(await look()).toMatchObject({ objects: 1, doubt: "unknown-format", verification: { result: "foreign" } });
+    expect(await poll()).toMatchObject({ objects: 1, doubt: "unknown-format", verification: { result: "foreign" } });
   });
 
   it("reads no file that may still grow, until it has stood still for ten minutes", async () => {
-    const { put, list, look, reads, time } = verifierOf();
+    const { put, list, poll, reads, time } = verifierOf();
     put("a.snap", WHOLE.subarray(0, 9000), 0);
 
-    const young = await look(list("unknown-format"));
+    const young = await poll(list("unknown-format"));
     await time.advance(10 * MINUTE + 1);
-    const old = await look(list("unknown-format"));
+    const old = await poll(list("unknown-format"));
 
     expect(young).toMatchObject({ objects: 1, verification: { result: "pending" } });
     expect(old).toMatchObject({ objects: 0, brokenSince: [{ damage: { finding: "truncated" } }] });
@@ -156,10 +156,10 @@ describe("the verification of a destination", () => {
   });
 
   it("does not ask again for what the listing was not allowed to read", async () => {
-    const { put, list, look, reads } = verifierOf();
+    const { put, list, poll, reads } = verifierOf();
     put("a.snap", WHOLE);
 
-    expect(await look(list("unreadable"))).toMatchObject({ objects: 1, doubt: "unreadable" });
+    expect(await poll(list("unreadable"))).toMatchObject({ objects: 1, doubt: "unreadable" });
     expect(reads).toEqual([]);
   });
 });
@@ -175,11 +175,11 @@ describe("a read that fails", () => {
     ["by ending early", () => inPieces(WHOLE.subarray(0, 9000), 4096), "does not have the size that was listed"],
     ["by going on", () => inPieces(makeSnapshot({ bytes: 40_000 }), 4096), "does not have the size that was listed"],
   ])("%s calls the backup neither good nor damaged, and is repeated at the next listing", async (_, source, why) => {
-    const { put, look, next } = verifierOf();
+    const { put, poll, next } = verifierOf();
     put("a.snap", WHOLE);
     next.push(source);
 
-    const [first, second] = [await look(), await look()];
+    const [first, second] = [await poll(), await poll()];
 
     expect(first).toMatchObject({
       objects: 1,
@@ -191,19 +191,19 @@ describe("a read that fails", () => {
   });
 
   it("is repeated only within the budget, keeps its cause, and is logged once", async () => {
-    const { put, look, next, reads, logged } = verifierOf(WHOLE.length + 12_000);
+    const { put, poll, next, reads, logged } = verifierOf(WHOLE.length + 12_000);
     put("a.snap", WHOLE);
     next.push(failing, failing, failing);
 
-    for (let listing = 0; listing < 4; listing++) await look();
+    for (let listing = 0; listing < 4; listing++) await poll();
 
-    expect((await look()).verification).toEqual({ result: "unreadable", why: LOST.message });
+    expect((await poll()).verification).toEqual({ result: "unreadable", why: LOST.message });
     expect(reads).toHaveLength(2);
     expect(logged).toEqual(["cannot verify a backup: a.snap"]);
   });
 
   it("by hanging is reported after two minutes, also of newer backups, and no second read is added to it", async () => {
-    const { put, list, look, next, reads, time, verifier } = verifierOf();
+    const { put, list, poll, next, reads, time, verifier } = verifierOf();
     const { source, release } = hungRead(WHOLE);
     put("a.snap", WHOLE, 2 * HOUR);
     next.push(source);
@@ -212,7 +212,7 @@ describe("a read that fails", () => {
 
     await time.advance(2 * MINUTE);
     put("b.snap", WHOLE);
-    const looking = look();
+    const polling = poll();
     await time.advance(HOUR);
 
     expect(verifier.judge(list())).toMatchObject({
@@ -221,16 +221,16 @@ describe("a read that fails", () => {
     });
     expect(reads).toEqual(["a.snap"]);
     release();
-    expect((await looking).verification?.result).toBe("verified");
+    expect((await polling).verification?.result).toBe("verified");
   });
 });
 
 describe("the budget of verification", () => {
   it("leaves a larger backup unread: it counts, with a doubt", async () => {
-    const { put, look, reads } = verifierOf(10_240);
+    const { put, poll, reads } = verifierOf(10_240);
     put("a.snap", FLIPPED);
 
-    expect(await look()).toMatchObject({
+    expect(await poll()).toMatchObject({
       objects: 1,
       doubt: "budget",
       verification: {
@@ -242,17 +242,17 @@ describe("the budget of verification", () => {
   });
 
   it("is spent by earlier backups of the day, and is whole again at midnight UTC", async () => {
-    const { put, look, time } = verifierOf(WHOLE.length + 1024);
+    const { put, poll, time } = verifierOf(WHOLE.length + 1024);
     put("a.snap", WHOLE, 2 * HOUR);
-    await look();
+    await poll();
     put("b.snap", WHOLE);
 
     await time.advance(24 * HOUR - (T0 % (24 * HOUR)) - 1);
-    const before = await look();
+    const before = await poll();
     await time.advance(1);
 
     expect(before.verification).toEqual({ result: "budget", why: expect.stringContaining("the 1.0 KiB left of") });
-    expect((await look()).verification?.result).toBe("verified");
+    expect((await poll()).verification?.result).toBe("verified");
   });
 });
 

@@ -48,7 +48,7 @@ steps:
 ${step}
 `;
 
-/** Waits for a day, and looks once an hour: what moves is told to it from outside, as by another replica. */
+/** Waits for a day, and polls once an hour. Changes come from outside, as from another replica. */
 const STANDING = runbook(
   "standing",
   `  - { id: wait, title: Wait, wait: vault.cluster-nodes, until: "result.sealed > 0", every: 1h, timeout: 24h }`,

@@ -1,7 +1,7 @@
 /*
- * One side of test/bench/passthrough.ts: `node passthrough-side.ts SIDE BYTES` merges five pages of so many bytes each as scrape after scrape does
- * (`merge`), only checks and splits their lines (`parse`), or only looks at every byte of them once (`look`, what this machine can do now),
- * and prints the throughputs and the most memory that it needed.
+ * One side of test/bench/passthrough.ts: `node passthrough-side.ts SIDE BYTES` merges five pages of so many bytes each
+ * as scrape after scrape does (`merge`), only checks and splits their lines (`parse`), or only reads every byte of them
+ * once (`look`, what this machine can do now), and prints the throughputs and the most memory that it needed.
  */
 import { createFamilyFilter, createFamilyRules } from "../../src/exporter/native/family-rules.ts";
 import { mergePages } from "../../src/exporter/native/merge-pages.ts";

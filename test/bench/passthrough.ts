@@ -1,6 +1,7 @@
 /*
- * Merges the native metrics of five nodes: megabytes of exposition text a second of one core's time, beside a loop that only looks at every byte
- * of the same pages, which tells how quick this machine is now; then pages ten times as large, for the memory. Each side is a process of its own.
+ * Merges the native metrics of five nodes: megabytes of exposition text a second of one core's time, beside a loop that
+ * only reads every byte of the same pages, which shows how quick this machine is now; then pages ten times as large,
+ * for the memory. Each side is a process of its own.
  */
 import { execFile } from "node:child_process";
 import { fileURLToPath } from "node:url";
@@ -19,9 +20,9 @@ async function measure(side: "look" | "parse" | "merge", bytes: number): Promise
 }
 
 for (const bytes of [50_000, MEGABYTE]) {
-  const look = await measure("look", bytes);
+  const baseline = await measure("look", bytes);
   const merge = await measure("merge", bytes);
-  const sides = { unit: "MB/s", ours: median(merge.rounds), floor: median(look.rounds) };
+  const sides = { unit: "MB/s", ours: median(merge.rounds), floor: median(baseline.rounds) };
   reportRow({ what: `merging 5 pages of ${bytes / 1000} kB; floor: look at each byte`, ...sides, target: TARGET });
   const parse = await measure("parse", bytes);
   reportRow({ what: "the same pages, only checking and splitting the lines", ...sides, ours: median(parse.rounds) });

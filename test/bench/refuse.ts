@@ -1,6 +1,7 @@
 /*
- * Refuses every text that is meant to cost more than it is worth (test/runbook/bombs.ts): the time of the slowest, and what memory is left behind
- * after many rounds of all of them, beside the floor: one look at a builtin runbook by the YAML parser alone, which tells how quick this machine is.
+ * Refuses every text that is meant to cost more than it is worth (test/runbook/bombs.ts): the time of the slowest, and
+ * what memory is left behind after many rounds of all of them, beside the floor: one parse of a builtin runbook by the
+ * YAML parser alone, which shows how quick this machine is.
  */
 import { execFile } from "node:child_process";
 import { fileURLToPath } from "node:url";

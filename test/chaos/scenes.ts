@@ -70,8 +70,8 @@ export const SCENES: Readonly<Record<string, Scene>> = {
 };
 
 async function see(url: string, pattern: RegExp): Promise<void> {
-  const look = async () => pattern.test(await (await fetch(url)).text()) || undefined;
-  await waitFor(`${pattern.source} at ${url}`, look, { everyMs: 500 });
+  const poll = async () => pattern.test(await (await fetch(url)).text()) || undefined;
+  await waitFor(`${pattern.source} at ${url}`, poll, { everyMs: 500 });
 }
 
 async function inTerminal({ replicas, env }: World, args: readonly string[]): Promise<string> {

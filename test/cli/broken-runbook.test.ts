@@ -32,7 +32,7 @@ async function startHalfWritten(): Promise<ClusterFiles & { readonly half: strin
 }
 
 describe("a half-written runbook in the folder", () => {
-  it("is no matter for commands that need no runbook: they do not even look", async () => {
+  it("does not affect commands that need no runbook, which never read it", async () => {
     await using files = await startHalfWritten();
     await keepRuns(files, { R1: toGate });
     for (const args of [["status"], ["runs"], ["locks"], ["run", "export", "R1"], ["run", "verify", "R1"]]) {

@@ -18,16 +18,16 @@ type Row = Shape & {
   readonly play: (deployment: Deployment, subject: Subject) => Promise<void>;
 };
 
-/** Once it has started, a healthy cluster is healthy at every look, whichever node a load balancer picks. */
+/** Once it has started, a healthy cluster is healthy at every poll, whichever node a load balancer picks. */
 async function expectQuiet(watching: Watch, { expectAlert }: Subject, nodes: number) {
   const once = async () => {
-    const { code, server, status, failing, report, page } = await watching.look();
+    const { code, server, status, failing, report, page } = await watching.poll();
     const quiet = { code: 0, server: [], status: [], failing: [], nodes };
     expect({ code, server, status, failing, nodes: report.nodes.length }).toEqual(quiet);
     expect(page).toContain(`sealwatch_cluster_reachable_nodes{vault_cluster="prod"} ${nodes}`);
   };
   await eventually("a quiet cluster", once);
-  for (let look = 0; look < 3; look++) await once();
+  for (let poll = 0; poll < 3; poll++) await once();
   await expectAlert?.(watching);
   const { out } = await watching.terminal("status");
   return out.match(/Not checked: .*/gu) ?? [];
@@ -35,7 +35,7 @@ async function expectQuiet(watching: Watch, { expectAlert }: Subject, nodes: num
 
 async function expectProblems(watching: Watch, ...wanted: string[]) {
   await eventually(wanted.join(", "), async () => {
-    const { server, status } = await watching.look();
+    const { server, status } = await watching.poll();
     expect({ server, status }).toEqual({ server: wanted, status: wanted });
   });
   return (await watching.terminal("status")).out.replaceAll(/\s+/gu, " ");
@@ -56,10 +56,10 @@ const sharedStorage: Row["play"] = async (deployment, subject) => {
   await subject.expectAlert?.(watching, "VaultStorageDown");
 
   await deployment.setStorage("up");
-  await eventually("a leader", async () => expect((await watching.look()).code).toBe(0));
+  await eventually("a leader", async () => expect((await watching.poll()).code).toBe(0));
   for (const name of ["vault-1", "vault-2"]) await deployment.stop(name);
   await eventually("one node that leads alone", async () =>
-    expect((await watching.look()).status).toContain("no-standby vault-0"),
+    expect((await watching.poll()).status).toContain("no-standby vault-0"),
   );
 };
 
@@ -130,7 +130,7 @@ const hidden: Row["play"] = async (deployment, subject) => {
   await deployment.stop("vault-0");
   const outage = expect.arrayContaining(["unseen-leader"]);
   await eventually("an outage", async () =>
-    expect(await watching.look()).toMatchObject({ code: 1, server: outage, status: outage }),
+    expect(await watching.poll()).toMatchObject({ code: 1, server: outage, status: outage }),
   );
 };
 
@@ -140,11 +140,11 @@ const withoutToken: Row["play"] = async (deployment) => {
     token: undefined,
   });
   await eventually("a cluster that serves", async () => {
-    expect(await watching.look()).toMatchObject({ code: 0, server: [], status: [] });
+    expect(await watching.poll()).toMatchObject({ code: 0, server: [], status: [] });
   });
   for (const name of ["vault-2", "vault-0"]) await deployment.stop(name);
   await eventually("an outage", async () => {
-    expect(await watching.look()).toMatchObject({ code: 1, server: ["unseen-leader"] });
+    expect(await watching.poll()).toMatchObject({ code: 1, server: ["unseen-leader"] });
   });
 };
 

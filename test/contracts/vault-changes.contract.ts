@@ -18,7 +18,7 @@ import { outcomeOf, PRODUCTS } from "./products.ts";
 import type { SystemContractOptions } from "./vault-system.contract.ts";
 
 const QUOTA = { rate: 7.5, intervalSeconds: 10, path: "" };
-const LOOKS_AT_ITSELF: readonly PolicyRule[] = [{ path: "auth/token/lookup-self", capabilities: ["read"] }];
+const LOOKUP_SELF_POLICY: readonly PolicyRule[] = [{ path: "auth/token/lookup-self", capabilities: ["read"] }];
 
 /** What the changing calls of a node do, and what their answers do not prove. */
 export function changesContract({ product, server, open }: SystemContractOptions): void {
@@ -55,14 +55,14 @@ export function changesContract({ product, server, open }: SystemContractOptions
 
     it("cannot shorten the life of a periodic token, nor of a root token", async () => {
       const node = await active();
-      const periodic = await open({ token: await server().createToken(LOOKS_AT_ITSELF) }).activeNode();
+      const periodic = await open({ token: await server().createToken(LOOKUP_SELF_POLICY) }).activeNode();
       expect(await node.change(tokenExpiry((await periodic.read(ownOrigin)).accessor))).toBe(false);
       expect(await outcomeOf(node.change(tokenExpiry((await node.read(ownOrigin)).accessor)))).toBe("refused");
     });
 
     it("end a token by its accessor; one that nobody has is answered well too", async () => {
       const node = await active();
-      const other = await open({ token: await server().createToken(LOOKS_AT_ITSELF) }).activeNode();
+      const other = await open({ token: await server().createToken(LOOKUP_SELF_POLICY) }).activeNode();
       const { accessor, path } = await other.read(ownOrigin);
       expect(path).toMatch(/^auth\/token\/create/u);
       await node.change(tokenRevocation(accessor));

@@ -70,7 +70,7 @@ export async function watch(deployment: Pick<Deployment, "nodes" | "caFile" | "t
     terminal,
     scrape,
     /** The problems according to the server and to `status`, each as `name` or `name node`. */
-    look: async () => {
+    poll: async () => {
       const page = await scrape();
       const { code, out } = await terminal("status", "--json");
       const [report] = JSON.parse(out) as [StatusReport];

@@ -22,7 +22,7 @@ const PACKERS = {
 
 const expectQuiet = async (watching: Watch) =>
   await eventually("a quiet cluster", async () =>
-    expect(await watching.look()).toMatchObject({ code: 0, server: [], status: [], failing: [] }),
+    expect(await watching.poll()).toMatchObject({ code: 0, server: [], status: [], failing: [] }),
   );
 
 async function startAgent(cluster: OpenBaoCluster, home: string, policy: string) {
@@ -74,7 +74,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "around a deployment", (product)
       await age(join(directory, `2${suffix}`), 60);
     }
     await eventually("the empty backups", async () => {
-      const { server, report } = await watching.look();
+      const { server, report } = await watching.poll();
       expect(server).toContain("broken-backup");
       for (const ending of Object.keys(PACKERS)) expect(JSON.stringify(report.problems)).toContain(`2.${ending}`);
     });
@@ -94,7 +94,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "around a deployment", (product)
     await expectQuiet(watching);
 
     agents.dispose();
-    await eventually("a failing collector", async () => expect((await watching.look()).failing).not.toEqual([]));
+    await eventually("a failing collector", async () => expect((await watching.poll()).failing).not.toEqual([]));
     expect((await watching.terminal("doctor")).out).toMatch(/expired/u);
   });
 });

@@ -28,7 +28,7 @@ describe("the nodes' own cluster addresses", () => {
       cluster.calls.length = 0;
       const clock = { now: () => NOW + minute * 60_000 };
       const { signal } = new AbortController();
-      await diagnosis.look(createReads(cluster, { clock, signal, timeoutMs: 5000, native: [] }));
+      await diagnosis.poll(createReads(cluster, { clock, signal, timeoutMs: 5000, native: [] }));
       return cluster.calls.some(({ path }) => path === "sys/ha-status");
     };
 

@@ -26,14 +26,14 @@ vault_raft_commitTime_count 7
 `;
 }
 
-/** Looks at a cluster so many seconds after `NOW`. */
-function createLook(memory = createDiagnosisMemory()) {
+/** Polls a cluster so many seconds after `NOW`. */
+function createPoll(memory = createDiagnosisMemory()) {
   const diagnosis = createDiagnosis(memory, [waits]);
   return async (metrics: string, seconds = 0, nodes: FakeClusterOptions["nodes"] = LED) => {
     const clock = { now: () => NOW + seconds * 1000 };
     const { signal } = new AbortController();
     const reads = { clock, signal, timeoutMs: 5000, native: DIAGNOSIS_NATIVE };
-    return await diagnosis.look(createReads(fakeCluster({ nodes, metrics }), reads));
+    return await diagnosis.poll(createReads(fakeCluster({ nodes, metrics }), reads));
   };
 }
 
@@ -42,23 +42,23 @@ const LED = [
   { name: "vault-1", state: "standby" },
 ] as const;
 
-describe("one look", () => {
+describe("one poll", () => {
   it.each([
     { name: "a write ended just now", underWay: 3, endedJustNow: true, isKnown: true },
     { name: "no request is under way", underWay: 0, endedJustNow: false, isKnown: true },
     { name: "requests are under way, and none was seen to end", underWay: 3, endedJustNow: false, isKnown: false },
   ])("knows whether writes finish when $name: $isKnown", async ({ isKnown, ...signs }) => {
-    const look = createLook();
-    const { problems, unknown } = await look(metricsOf(5, signs));
+    const poll = createPoll();
+    const { problems, unknown } = await poll(metricsOf(5, signs));
     expect({ problems, unknown }).toMatchObject({
       problems: [],
       unknown: isKnown ? [] : [{ name: "waits", reason: "needs-second-poll" }],
     });
-    expect((await look(metricsOf(6, signs), 2)).problems).toMatchObject([{ name: "waits", node: "vault-0" }]);
+    expect((await poll(metricsOf(6, signs), 2)).problems).toMatchObject([{ name: "waits", node: "vault-0" }]);
   });
 });
 
-describe("a look without the right to read the leader's metrics", () => {
+describe("a poll without the right to read the leader's metrics", () => {
   const writes = { leader: "vault-0", begun: 6, ended: 7, begunAtLastEnd: 5, waitingSince: NOW - 90_000 };
   const left: Memory = { at: NOW, leader: "vault-0", last: { writes: { value: writes, at: NOW } }, since: {} };
   const DENIED = [{ name: "vault-0", state: "denied" }, LED[1]] as const;
@@ -70,7 +70,7 @@ describe("a look without the right to read the leader's metrics", () => {
   ])("$name", async ({ seconds, leader, there }) => {
     const memory = createDiagnosisMemory();
     memory.save("prod", { ...left, leader });
-    const { problems, unknown } = await createLook(memory)("", seconds, DENIED);
+    const { problems, unknown } = await createPoll(memory)("", seconds, DENIED);
     expect(problems.map(({ name }) => name)).toEqual(there);
     expect(unknown).toHaveLength(1 - there.length);
   });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { maskForeignNodes } from "../../src/diagnosis/picture.ts";
+import { maskForeignNodes } from "../../src/diagnosis/observation.ts";
 import { probeNodes } from "../../src/diagnosis/probe-nodes.ts";
 import { createLeasesCollector } from "../../src/exporter/collectors/leases.ts";
 import { createNodeCollector } from "../../src/exporter/collectors/node.ts";

@@ -1,5 +1,5 @@
 import { expect, it } from "@jest/globals";
-import { createLookAtCluster } from "../../src/app/diagnose.ts";
+import { createPollCluster } from "../../src/app/diagnose.ts";
 import { createDiagnosis } from "../../src/diagnosis/diagnosis.ts";
 import { buildStatusView } from "../../src/diagnosis/status-view.ts";
 import { createVaultCluster } from "../../src/vault/create-cluster.ts";
@@ -7,7 +7,7 @@ import { openBaoForTest } from "../support/openbao.ts";
 import { describeWith } from "../support/real.ts";
 
 describeWith(["vault", "openssl"], "a real HashiCorp Vault", () => {
-  it("is Down at the first look after its leader and a standby were killed", async () => {
+  it("is Down at the first poll after its leader and a standby were killed", async () => {
     await using servers = await openBaoForTest({ product: "vault", nodes: 3 });
     const nodes = servers.nodes.map(({ name, address }) => ({ name, address }));
     const cluster = createVaultCluster(
@@ -18,8 +18,8 @@ describeWith(["vault", "openssl"], "a real HashiCorp Vault", () => {
     const [standby] = servers.nodes.filter(({ name }) => name !== leader.name);
     await Promise.all([leader.kill(), standby.kill()]);
 
-    const look = createLookAtCluster(createDiagnosis(), { now: () => Date.now() });
-    const judgement = await look(cluster, { signal: AbortSignal.timeout(30_000) });
+    const poll = createPollCluster(createDiagnosis(), { now: () => Date.now() });
+    const judgement = await poll(cluster, { signal: AbortSignal.timeout(30_000) });
     await cluster.close();
 
     expect(buildStatusView(judgement).condition).toBe("Down");

@@ -8,10 +8,10 @@ import { createVaultCluster } from "../../src/vault/create-cluster.ts";
 /** It stands still, so the survivor's last heartbeat stays fresh. */
 const clock = { now: () => Date.UTC(2026, 10, 22) };
 
-async function lookAt(nodes) {
+async function pollNodes(nodes) {
   const cluster = createVaultCluster({ name: "prod", product: "auto", nodes, tls: {} }, { env: {} });
   const { signal } = new AbortController();
-  const judgement = await createDiagnosis().look(
+  const judgement = await createDiagnosis().poll(
     createReads(cluster, { clock, signal, timeoutMs: 30_000, native: [] }),
   );
   await cluster.close();
@@ -29,5 +29,5 @@ it("a cluster is Down as soon as its leader and a standby are dead, although the
   const health = await fetch(`${server.nodes[2].address}/v1/sys/health`);
 
   expect(await health.json()).toMatchObject({ ha_connection_healthy: true });
-  expect(await lookAt([...server.nodes])).toEqual({ condition: "Down", first: "majority-lost", lead: "nobody" });
+  expect(await pollNodes([...server.nodes])).toEqual({ condition: "Down", first: "majority-lost", lead: "nobody" });
 });

@@ -17,15 +17,15 @@ it("is remembered by the first scrape, so that a cluster which changes is read o
     { name: "prod", product: "auto", clusterId: undefined, nodes: [...server.nodes], tls: {}, token: { env: "TOKEN" } },
     { identityMemory: identities, env: { TOKEN: server.rootToken } },
   );
-  const look = async () => await scrape(cluster, [createProblemsCollector(), raft], { timeoutMs: 5000 });
+  const poll = async () => await scrape(cluster, [createProblemsCollector(), raft], { timeoutMs: 5000 });
 
-  await look();
+  await poll();
 
   expect(identities.load("prod")?.clusterId).toBe(server.clusterId);
 
   for (const { name } of server.nodes) server.restore(name, "other");
   for (const { name } of server.nodes) server.unseal(name);
-  const [problems, members] = await look();
+  const [problems, members] = await poll();
 
   expect(members?.failure).toBeUndefined();
   expect(problems?.families[0]?.samples.map(({ labels }) => labels?.["problem"])).toEqual(["changed-cluster"]);

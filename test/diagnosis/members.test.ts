@@ -14,7 +14,7 @@ it("says of a server without raft that no voter is at risk, and does not call it
   );
 
   const { signal } = new AbortController();
-  const { problems, unknown } = await createDiagnosis().look(
+  const { problems, unknown } = await createDiagnosis().poll(
     createReads(cluster, { clock, signal, timeoutMs: 5000, native: [] }),
   );
   await cluster.close();

@@ -13,7 +13,7 @@ it.each([
   const { hasVaultOnlyKeys, lines } = its;
   const cluster = fakeCluster({ nodes: [{ name: "vault-0", state: "active", health: { hasVaultOnlyKeys } }] });
   const reads = { clock, signal: new AbortController().signal, timeoutMs: 1000, native: DIAGNOSIS_NATIVE };
-  const { unknown } = await createDiagnosis(undefined, [requestsFail]).look(createReads(cluster, reads));
+  const { unknown } = await createDiagnosis(undefined, [requestsFail]).poll(createReads(cluster, reads));
 
   expect(unknown).toMatchObject([{ name: "requests-fail" }]);
   expect(unknownLines(unknown)).toHaveLength(lines);

@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { clusterProblems } from "../../src/actions/checks/cluster-problems.ts";
 import { startWholeApp } from "../../src/app/app.ts";
 import { openClusters } from "../../src/app/clusters.ts";
-import { createLookAtCluster } from "../../src/app/diagnose.ts";
+import { createPollCluster } from "../../src/app/diagnose.ts";
 import { systemClock as clock, systemTimers as timers } from "../../src/app/system.ts";
 import type { ReportRow } from "../../src/cli/subcommands/doctor.ts";
 import type { StatusReport } from "../../src/cli/subcommands/status.ts";
@@ -69,7 +69,7 @@ async function saidByWeb(config: string): Promise<string> {
 async function saidBySlack(cluster: VaultCluster): Promise<string> {
   const insight = createSlackInsight({
     clusters: [cluster],
-    look: createLookAtCluster(createDiagnosis(), clock),
+    poll: createPollCluster(createDiagnosis(), clock),
     backups: [],
     collectors: [],
     isOn: () => false,
@@ -84,7 +84,7 @@ async function saidBySlack(cluster: VaultCluster): Promise<string> {
 
 async function saidByCheck(cluster: VaultCluster): Promise<string> {
   const { signal } = new AbortController();
-  const services = { diagnose: createLookAtCluster(createDiagnosis(), clock) };
+  const services = { diagnose: createPollCluster(createDiagnosis(), clock) };
   const { says } = await clusterProblems.read({ cluster, services, signal, clock }, {});
   return says as string;
 }

@@ -140,14 +140,14 @@ describe("probeNodes", () => {
     expect(probe?.healthMs).toBe(1500);
   });
 
-  it("looks at a node's listener while it asks the node, and keeps what it saw when no call is answered", async () => {
+  it("probes a node's listener in parallel, and keeps the result when no call gets a response", async () => {
     const cluster = fakeCluster({ nodes: [{ name: "vault-0", state: "garbage" }] });
-    const looking = Promise.withResolvers<void>();
+    const probing = Promise.withResolvers<void>();
     const nodes = cluster.nodes.map((each) => ({
       ...each,
-      health: async () => await looking.promise.then(lost),
+      health: async () => await probing.promise.then(lost),
       probeListener: async (call?: CallOptions) => {
-        looking.resolve();
+        probing.resolve();
         return await each.probeListener(call);
       },
     }));

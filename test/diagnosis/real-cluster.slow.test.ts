@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from "@jest/globals";
-import { createLookAtCluster } from "../../src/app/diagnose.ts";
+import { createPollCluster } from "../../src/app/diagnose.ts";
 import type { OpenBaoCluster, OpenBaoNode, ServerProduct } from "../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { createDiagnosis } from "../../src/diagnosis/diagnosis.ts";
@@ -18,14 +18,14 @@ const REMOVED: Readonly<Record<ServerProduct, string>> = { vault: "removed-node"
 describeWith(["vault", "openssl"], "a real HashiCorp Vault", () => troubles("vault"));
 describeWith(["openbao", "openssl"], "a real OpenBao", () => troubles("openbao"));
 
-type Look = () => Promise<Judgement>;
+type Poll = () => Promise<Judgement>;
 
 function troubles(product: ServerProduct): void {
   let servers: OpenBaoCluster;
-  let look: Look;
+  let poll: Poll;
   const started = new AsyncDisposableStack();
 
-  const watch = (addressOf: (node: OpenBaoNode) => string): Look => {
+  const watch = (addressOf: (node: OpenBaoNode) => string): Poll => {
     const nodes = servers.nodes.map((node) => ({ name: node.name, address: addressOf(node) }));
     const config = { name: "prod", product: "auto", clusterId: undefined, nodes, token: { env: "TOKEN" } } as const;
     const cluster = started.adopt(
@@ -35,13 +35,13 @@ function troubles(product: ServerProduct): void {
       ),
       async ({ close }) => await close(),
     );
-    const lookAt = createLookAtCluster(createDiagnosis(), { now: () => Date.now() });
-    return async () => await lookAt(cluster, { signal: AbortSignal.timeout(30_000) });
+    const pollCluster = createPollCluster(createDiagnosis(), { now: () => Date.now() });
+    return async () => await pollCluster(cluster, { signal: AbortSignal.timeout(30_000) });
   };
 
   beforeAll(async () => {
     servers = started.use(await openBaoForTest({ product, nodes: 3 }));
-    look = watch(({ address }) => address);
+    poll = watch(({ address }) => address);
   });
 
   afterAll(async () => {
@@ -54,13 +54,13 @@ function troubles(product: ServerProduct): void {
   /** On a busy machine the cluster may be without a leader for a moment, and then some problems cannot be seen. */
   const untilThere = async (...wanted: readonly string[]): Promise<void> => {
     await waitFor(wanted.join(" and "), async () => {
-      expect(namesOf(await look())).toEqual(expect.arrayContaining([...wanted]));
+      expect(namesOf(await poll())).toEqual(expect.arrayContaining([...wanted]));
       return true;
     });
   };
   const untilWell = async (): Promise<void> => {
     await waitFor("no problem", async () => {
-      const judgement = await look();
+      const judgement = await poll();
       const isEvaluated = judgement.unknown.every(({ name }) => name !== "quorum-at-risk");
       return isEvaluated && namesOf(judgement).length === 0 ? true : undefined;
     });
@@ -76,9 +76,9 @@ function troubles(product: ServerProduct): void {
 
   it("has a refusing node, and no stopped one, when a standby's address has the wrong scheme", async () => {
     const [standby] = await standbys();
-    const lookWithoutTls = watch((node) => (node === standby ? node.address.replace("https:", "http:") : node.address));
+    const pollWithoutTls = watch((node) => (node === standby ? node.address.replace("https:", "http:") : node.address));
 
-    const judgement = await lookWithoutTls();
+    const judgement = await pollWithoutTls();
 
     expect(namesOf(judgement)).toEqual([`refusing-node ${standby?.name}`]);
     expect(judgement.problems[0]?.detail).toContain("https");
@@ -89,7 +89,7 @@ function troubles(product: ServerProduct): void {
     const nodes = await standbys();
 
     const lacking = await waitFor("two standbys that are lost for that reason", async () => {
-      const judgement = await look();
+      const judgement = await poll();
       const lost = judgement.consequences.filter(({ name }) => name === "quorum-at-risk");
       return lost.length === 2 ? namesOf(judgement) : undefined;
     });
@@ -109,13 +109,13 @@ function troubles(product: ServerProduct): void {
 
     await leader.kill();
     const hanging = await waitFor("a node that takes over", async () => {
-      const { problems } = await look();
+      const { problems } = await poll();
       return problems.find(({ name }) => name === "hanging-takeover")?.node;
     });
 
     expect(hanging).not.toBe(leader.name);
     started.use(await unblock());
-    await waitFor("a leader", async () => ((await look()).lead.by === "itself" ? true : undefined));
+    await waitFor("a leader", async () => ((await poll()).lead.by === "itself" ? true : undefined));
     await leader.start();
     await leader.unseal();
     await untilWell();

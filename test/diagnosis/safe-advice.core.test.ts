@@ -87,7 +87,7 @@ describe("advice that would do harm", () => {
 
   it("is named in a series, by which the alerts leave it out too", async () => {
     const withheldAt = async (sketch) => {
-      const families = await createProblemsCollector({ look: async () => judged(sketch) }).collect({});
+      const families = await createProblemsCollector({ poll: async () => judged(sketch) }).collect({});
       return families.find(({ name }) => name === "sealwatch_problem_advice_withheld").samples;
     };
 
@@ -141,7 +141,7 @@ const FACTS = fc.subarray([
   sealOf("vault-2"),
 ]);
 
-const PICTURE = fc.tuple(fc.tuple(NODE, NODE, NODE), FACTS, fc.nat(3)).map(([nodes, facts, most]) => ({
+const CLUSTER_STATE = fc.tuple(fc.tuple(NODE, NODE, NODE), FACTS, fc.nat(3)).map(([nodes, facts, most]) => ({
   nodes: Object.fromEntries(NAMES.map((name, index) => [name, nodes[index]])),
   facts: Object.assign({}, ...facts.slice(-most - 1), ...facts.slice(0, most % 2)),
 }));
@@ -173,11 +173,11 @@ function contradictions({ problems, nodes }) {
 
 const isAway = ({ contact, status }) => contact === "closed" || status?.state === "sealed";
 
-describe("on any picture", () => {
+describe("in any cluster state", () => {
   it("no advice orders what another problem forbids, or what costs the quorum", () => {
     const kinds = new Set();
     fc.assert(
-      fc.property(PICTURE, (sketch) => {
+      fc.property(CLUSTER_STATE, (sketch) => {
         const judgement = judged(sketch);
         for (const { helps, isWithheld } of judgement.problems)
           kinds.add(isWithheld === true ? "withheld" : ordersIn(helps)[0]);

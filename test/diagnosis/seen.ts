@@ -5,7 +5,7 @@ import { followLeaderless, followProgress } from "../../src/diagnosis/facts/prog
 import { followShares } from "../../src/diagnosis/facts/seal.ts";
 import { judge, type FoundProblem, type Judgement, type Memory } from "../../src/diagnosis/judge.ts";
 import { findLead, type Lead } from "../../src/diagnosis/lead.ts";
-import type { NodeView, Silence, NodeStatus } from "../../src/diagnosis/picture.ts";
+import type { NodeView, Silence, NodeStatus } from "../../src/diagnosis/observation.ts";
 import type { ProblemTraits } from "../../src/diagnosis/problem-traits.ts";
 import { defineProblem, type Problem, type Seen } from "../../src/diagnosis/problem.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
@@ -13,7 +13,7 @@ import type { ListenerCertificate } from "../../src/vault/call.ts";
 import type { SysHealth, SysLeader } from "../../src/vault/endpoints/health.ts";
 import type { SysSealStatus } from "../../src/vault/endpoints/seal.ts";
 
-/** When every look takes place: 2026-11-22 03:02:00 UTC. */
+/** When every poll takes place: 2026-11-22 03:02:00 UTC. */
 export const NOW = Date.UTC(2026, 10, 22, 3, 2, 0);
 
 export const OUR_ID = "11111111-2222-3333-4444-555555555555";
@@ -47,7 +47,7 @@ export type Sketch = {
   readonly lead?: Lead;
   /** Facts that the leader reports; the others are unknown. Those derived from the nodes' own status are always known. */
   readonly facts?: Partial<Facts>;
-  /** What each fact was at an earlier look. */
+  /** What each fact was at an earlier poll. */
   readonly last?: { readonly [F in FactName]?: Dated<Facts[F]> };
   readonly at?: number;
   /** Default: as many as there are. */
@@ -60,7 +60,7 @@ export function seen({ nodes = {}, only = ["vault-0", "vault-1", "vault-2"], ...
   const { facts = {}, last = {}, at = NOW } = sketch;
   const names = [...new Set([...only, ...Object.keys(nodes)])];
   const views = names.map((name) => nodeView(name, nodes[name] ?? {}));
-  const look = {
+  const observation = {
     cluster: "prod",
     at,
     nodes: views,
@@ -69,9 +69,9 @@ export function seen({ nodes = {}, only = ["vault-0", "vault-1", "vault-2"], ...
     lead: sketch.lead ?? findLead(views),
   };
   const known: Partial<Facts> = {
-    leaderless: followLeaderless(look, last.leaderless),
-    progress: followProgress(look, last.progress),
-    shares: followShares(look, last.shares),
+    leaderless: followLeaderless(observation, last.leaderless),
+    progress: followProgress(observation, last.progress),
+    shares: followShares(observation, last.shares),
     ...facts,
   };
   const readings = Object.keys(FACTS).map((name): [string, Reading<unknown>] => [
@@ -82,7 +82,7 @@ export function seen({ nodes = {}, only = ["vault-0", "vault-1", "vault-2"], ...
   ]);
   const now = Object.entries(known).map(([name, value]) => [name, { value, at }] as const);
   return {
-    ...look,
+    ...observation,
     facts: Object.fromEntries(readings) as Seen["facts"],
     last: { ...last, ...Object.fromEntries(now) },
   };

@@ -28,7 +28,7 @@ function startWorld() {
   return { time, diagnoses, saved, start, memory: start() };
 }
 
-describe("what looks leave to the next ones", () => {
+describe("the state that a poll passes to the next", () => {
   it("outlives the program", async () => {
     const { memory, start } = startWorld();
     const left: Memory = { at: T0, last: { members: MEMBERS }, since: { "silent-node vault-2": T0 } };

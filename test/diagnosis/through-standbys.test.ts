@@ -40,7 +40,7 @@ describe.each([
   ["Vault", {}],
   ["OpenBao", OPENBAO],
 ])("a leader of %s that stops answering sealwatch", (_product, health) => {
-  /** Looks every 10 s, first at a healthy cluster. */
+  /** Polls every 10 s, starting with a healthy cluster. */
   async function follow(answered: readonly string[], indexes: readonly number[], meanwhile = {}) {
     let before: Memory | undefined;
     let reported;
@@ -48,10 +48,10 @@ describe.each([
       const standby = { health, leader: { raftCommittedIndex } };
       const nodes = { "vault-0": turn === 0 ? {} : "silent", "vault-1": standby, "vault-2": standby } as const;
       const sketch = { at: NOW + turn * 10_000, nodes, last: before?.last ?? {} };
-      const [reads, look] = [readsOf(answered), seen(sketch)];
-      const leader = async () => ({ ...look.nodes[1].status.leader, ...meanwhile });
+      const [reads, observation] = [readsOf(answered), seen(sketch)];
+      const leader = async () => ({ ...observation.nodes[1].status.leader, ...meanwhile });
       const cluster = { node: (name: string) => ({ ...reads.cluster.node(name), leader }) };
-      const { lead } = await withLead({ ...reads, cluster }, look);
+      const { lead } = await withLead({ ...reads, cluster }, observation);
       ({ judgement: reported, memory: before } = judge(PROBLEMS, seen({ ...sketch, lead }), before));
     }
     return {
@@ -109,7 +109,7 @@ describe("standbys that may not reach the leader", () => {
     const active = () => ({ raftConfiguration: () => ({ servers }), autopilotState: () => ({ servers }) });
     const asked: string[] = [];
     const cut = await notForwarding.read(
-      { ...readsOf(answered, asked, reason), active, look: seen({ nodes }) },
+      { ...readsOf(answered, asked, reason), active, observation: seen({ nodes }) },
       undefined,
     );
     const getsData = { index: 90, standsSince: undefined };

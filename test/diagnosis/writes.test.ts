@@ -30,7 +30,7 @@ describe("the writes of a leader", () => {
     expect(waitingSince(begun, ended, leaders)).toBe(since);
   });
 
-  it("do not wait because one began between two looks that are a moment apart", () => {
+  it("do not wait because one began between two polls that are a moment apart", () => {
     const calm = followWrites({ leader: "vault-0", begun: 5, ended: 5 }, undefined, 0);
     const writing = { leader: "vault-0", begun: 6, ended: 5 };
     const soon = followWrites(writing, { value: calm, at: 0 }, 50);
@@ -40,7 +40,7 @@ describe("the writes of a leader", () => {
   });
 });
 
-describe("writes that all began between two looks, after which no counter moves,", () => {
+describe("writes that all began between two polls, after which no counter moves,", () => {
   it.each([
     { name: "wait while the leader serves requests", underWay: 128, ledSince: "early", since: 2 * MINUTE },
     { name: "have failed when it serves none", underWay: 0, ledSince: "early", since: undefined },

@@ -9,7 +9,7 @@ describe("the families of discovery", () => {
     { name: "well", status: { stale: false, lastSuccessAt: 1_700_000_000_500 }, success: 1, at: 1_700_000_000.5 },
     { name: "stale", status: { stale: true, lastSuccessAt: 1_700_000_000_500 }, success: 0, at: 1_700_000_000.5 },
     { name: "not done yet", status: { stale: true, lastSuccessAt: undefined }, success: 0, at: 0 },
-  ])("say that the look for nodes is $name", ({ status, success, at }) => {
+  ])("report that discovery is $name", ({ status, success, at }) => {
     const discovery = { kind: "kubernetes" as const, nodes: () => NODES, status: () => status };
     const labels = { vault_cluster: "prod", discovery: "kubernetes" };
 

@@ -8,8 +8,8 @@ import { createKeptAnswers, type Reader } from "../../src/vault/kept-answers.ts"
 import type { VaultNode } from "../../src/vault/node.ts";
 import { fakeCluster } from "./cluster-fixture.ts";
 
-/** Looks at a cluster whose active node has these methods. */
-function looksAt(methods: Partial<VaultNode>, time = { now: 0 }) {
+/** Polls a cluster whose active node has these methods. */
+function createPoller(methods: Partial<VaultNode>, time = { now: 0 }) {
   const fake = fakeCluster({ nodes: [{ name: "vault-0", state: "active" }] });
   const activeNode = async () => ({ ...(await fake.activeNode(limits)), ...methods });
   const cluster = { ...fake, activeNode, keptAnswers: createKeptAnswers(() => 15_000) };
@@ -22,16 +22,16 @@ const streamOf = (chunks: readonly string[]) => ({
   body: ReadableStream.from(chunks.map((chunk) => Buffer.from(chunk))),
 });
 
-describe("a look at kept answers", () => {
+describe("a poll with cached responses", () => {
   it("does not take the same counters for writes that stand still", async () => {
     const [time, memory] = [{ now: 0 }, createDiagnosisMemory()];
     let [begun, ended] = [10, 10];
     const page = () =>
       `vault_core_in_flight_requests 3\nvault_raft_apply ${begun}\nvault_raft_commitTime_count ${ended}\n`;
-    const reads = looksAt({ stream: async () => streamOf([page()]) }, time);
+    const reads = createPoller({ stream: async () => streamOf([page()]) }, time);
     const waitingAt = async (now: number, reader: Reader) => {
       time.now = now;
-      await createDiagnosis(memory).look(reads(reader));
+      await createDiagnosis(memory).poll(reads(reader));
       return (await memory.load("prod"))?.last.writes?.value?.waitingSince;
     };
     await waitingAt(0, "scrape");
@@ -44,7 +44,7 @@ describe("a look at kept answers", () => {
 
   it("reports how long Vault took for the audited read", async () => {
     const time = { now: 0 };
-    const reads = looksAt({ read: async <T>() => (time.now += 1200) as T }, time);
+    const reads = createPoller({ read: async <T>() => (time.now += 1200) as T }, time);
     await reads("scrape").auditedRead();
 
     expect([await reads("view").auditedRead(), time.now]).toEqual([{ ms: 1200 }, 1200]);
@@ -59,7 +59,7 @@ describe("a look at kept answers", () => {
       requests += 1;
       return streamOf(Array.from({ length: megabytes }, () => "x".repeat(1e6)));
     };
-    const reads = looksAt({ stream });
+    const reads = createPoller({ stream });
     const bytes = async () => (await text((await (await reads("scrape").active()).stream(sysMetrics)).body)).length;
 
     expect([await bytes(), await bytes(), requests]).toEqual([megabytes * 1e6, megabytes * 1e6, wanted]);

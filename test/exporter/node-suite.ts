@@ -83,7 +83,7 @@ export function nodeSuite(product: ServerProduct): void {
     }
   });
 
-  it("writes nothing into the servers' logs by looking at their certificates", async () => {
+  it("writes nothing into the servers' logs by probing their certificates", async () => {
     await Promise.all(Array.from({ length: 5 }, () => scrape()));
 
     for (const node of bao.nodes) {

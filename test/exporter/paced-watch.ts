@@ -2,7 +2,7 @@ import { createReadStream } from "node:fs";
 import { stat } from "node:fs/promises";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import { createLookAtCluster, diagnosisServices } from "../../src/app/diagnose.ts";
+import { createPollCluster, diagnosisServices } from "../../src/app/diagnose.ts";
 import { systemTimers } from "../../src/app/system.ts";
 import { DEFAULT_COLLECTORS } from "../../src/config/sections/exporter.ts";
 import type { OpenBaoNode } from "../../src/demo/openbao/openbao.ts";
@@ -56,7 +56,7 @@ export async function startPacedWatch({ nodes, rootToken, caFile }: Watched, opt
       pass(afterMs);
       return await (await fetch(`${served.url}/metrics`)).text();
     },
-    view: async () => await createLookAtCluster(diagnosis, clock, 9000)(cluster, new AbortController()),
+    view: async () => await createPollCluster(diagnosis, clock, 9000)(cluster, new AbortController()),
     gate: async () => await diagnosisServices(diagnosis, clock).diagnose(cluster, new AbortController()),
     [Symbol.asyncDispose]: async () => {
       await served[Symbol.asyncDispose]();

@@ -31,7 +31,7 @@ const DIFFERENCES = {
   openbao: {
     /** What the server logs of a device that cannot write, while another can. */
     failingDevice: "backend failed to log",
-    /** OpenBao looks at its KMS 10 minutes after it became active, and not sooner. */
+    /** OpenBao checks its KMS 10 minutes after it became active, and not sooner. */
     kmsHealthy: undefined,
   },
   vault: {

@@ -35,7 +35,7 @@ async function render(discoveries: readonly object[], values: object = {}) {
   return { of, pod: (deployment as unknown as { spec: { template: { spec: object } } }).spec.template.spec };
 }
 
-describeWith(["helm"], "the chart, when nodes are looked for among pods", () => {
+describeWith(["helm"], "the chart, when nodes are discovered among pods", () => {
   it("lets the service account list and watch the pods of that namespace, and nothing else anywhere", async () => {
     const { of, pod } = await render([POD_DISCOVERY]);
 

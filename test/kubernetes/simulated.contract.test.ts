@@ -13,7 +13,7 @@ describe("the simulated StatefulSet", () => {
     {
       conditions: { ...usualConditions(3, IMAGE), strategy: "RollingUpdate" },
       servers: {
-        look: (pod) => ({ isRunning: true, isUnsealed: !sealed.has(pod), image: IMAGE }),
+        inspect: (pod) => ({ isRunning: true, isUnsealed: !sealed.has(pod), image: IMAGE }),
         stop: async (pod) => void sealed.add(pod),
         start: async () => {},
       },

@@ -10,7 +10,7 @@ escalate: e
 inputs:
   cluster: { type: cluster }
 `;
-/** A runbook may have 100,000 characters: what is behind that limit is refused without a look. */
+/** A runbook may have 100,000 characters; a longer one is refused without being parsed. */
 const FULL = 99_000;
 
 const lines = (count: number, line: (index: number) => string): string =>

@@ -89,7 +89,7 @@ describe("scopeOf", () => {
     expect(scopeFor("end")["number"]).toBeUndefined();
   });
 
-  it("sees in onCancel everything that the run itself left, and what was looked at since", () => {
+  it("sees in onCancel everything that the run itself left, and what was checked since", () => {
     expect(read("$cancel.look", "steps")).toEqual(["seal", "how_many", "other", "rolling"]);
     expect(read("$cancel.told", "steps")).toEqual(["seal", "how_many", "other", "rolling", "look"]);
   });

@@ -214,14 +214,14 @@ describe("the runbooks", () => {
     ]);
   });
 
-  it("need no token in emergency-seal to look, to stop processes and to watch", () => {
+  it("need no token in emergency-seal to check, to stop processes and to watch", () => {
     const { steps, ...rest } = runbook("emergency-seal");
     const small = new Set(["listed", "revoke_tokens", "revoke_prefix", "mounted", "block", "disable"]);
-    const lookingOnly = steps.flatMap((step) => {
+    const readOnly = steps.flatMap((step) => {
       if ("forEach" in step) return step.steps;
       return small.has(step.id) ? [] : [step];
     });
-    const withoutCalls = lookingOnly.filter((step) => !("do" in step)) as Runbook["steps"];
+    const withoutCalls = readOnly.filter((step) => !("do" in step)) as Runbook["steps"];
     expect(policyNeeded({ ...rest, steps: withoutCalls })).toEqual([]);
   });
 

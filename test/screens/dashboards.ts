@@ -1,6 +1,6 @@
 /*
- * Takes the pictures docs/images/dashboard-*.png after five minutes in the life of a real Vault cluster. Run with
- * `npm run screens:dashboards`; look at every picture before you commit it.
+ * Takes the screenshots docs/images/dashboard-*.png after five minutes in the life of a real Vault cluster. Run with
+ * `npm run screens:dashboards`; review each one before you commit it.
  */
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";

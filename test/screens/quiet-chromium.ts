@@ -1,4 +1,4 @@
-/** Chromium looks for its maker's hosts unless it is told not to. */
+/** Without these flags, Chromium contacts Google's hosts. */
 export const QUIET = [
   "--no-sandbox",
   "--disable-gpu",

@@ -1,6 +1,6 @@
 /*
- * Takes the pictures of the README and the manual from the demo, in Chromium. The chat shows the payloads that Slack
- * would get. Run with `npm run screens`; look at every picture before you commit it.
+ * Takes the screenshots of the README and the manual from the demo, in Chromium. The chat shows the payloads that Slack
+ * would get. Run with `npm run screens`; review each one before you commit it.
  */
 import { join } from "node:path";
 import type { Locator, Page } from "playwright-core";

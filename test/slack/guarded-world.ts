@@ -14,8 +14,9 @@ import { recordingObserver, serve, type Heard, type Served } from "./transport/s
 import { BOT_TOKEN, byKey, openWorld, type World } from "./world.ts";
 
 /*
- * A bot as it is in the night: the real engine and run service, the real directory of people over Slack's user groups, and a run that waits at
- * a gate. Alice started it; she and bob may approve (bob by a user group), carol may look, dave is nobody.
+ * A bot as in production: the real engine and run service, the real directory of people over Slack's user groups, and a
+ * run that waits at a gate. Alice started it; she and bob may approve (bob by a user group), carol is a viewer, dave
+ * has no role.
  */
 const GROUP = { id: "S0APPROVE", handle: "approvers" };
 

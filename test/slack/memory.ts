@@ -121,7 +121,7 @@ export function memoryAlerts(noting?: Noting): AlertStore & { readonly all: Map<
   };
 }
 
-/** Alice starts, bob approves, carol may only look, dave is nobody here. */
+/** Alice starts, bob approves, carol is a viewer, dave has no role. */
 export const USERS = [
   { id: "U0ALICE", name: "alice" },
   { id: "U0BOB", name: "bob" },

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { createLookAtCluster } from "../../src/app/diagnose.ts";
+import { createPollCluster } from "../../src/app/diagnose.ts";
 import { systemTimers } from "../../src/app/system.ts";
 import type { BackupReport } from "../../src/backup/listing.ts";
 import type { BackupState, BackupWatch } from "../../src/backup/watch.ts";
@@ -49,7 +49,7 @@ type Change = Partial<SlackInsightOptions>;
 function insightOf(cluster: VaultCluster | undefined, change: Change = {}): Insight {
   return createSlackInsight({
     clusters: cluster === undefined ? [] : [cluster],
-    look: createLookAtCluster(createDiagnosis(), change.clock ?? { now: () => NOW }, 10_000),
+    poll: createPollCluster(createDiagnosis(), change.clock ?? { now: () => NOW }, 10_000),
     backups: [],
     collectors: createCollectors({ backups: [] }),
     isOn: () => false,
@@ -98,7 +98,7 @@ describe("insight into a cluster", () => {
     expect(view?.nodes.map(({ state }) => state).sort()).toEqual(["active", "standby", "standby"]);
   });
 
-  it("looks once for everybody who asks within five seconds, and again after them", async () => {
+  it("polls once for all callers within five seconds, and again after that", async () => {
     await using world = await openWorld();
     let now = NOW;
     const insight = insightOf(world.cluster, { clock: { now: () => now } });
@@ -113,7 +113,7 @@ describe("insight into a cluster", () => {
     expect(world.server.calls.length).toBeGreaterThan(length);
   });
 
-  it("looks again when the clock was set back", async () => {
+  it("polls again when the clock was set back", async () => {
     await using world = await openWorld();
     let now = NOW;
     const insight = insightOf(world.cluster, { clock: { now: () => now } });
@@ -127,11 +127,11 @@ describe("insight into a cluster", () => {
     const { timers, pass, begun } = handTimers();
     const standby = world.server.nodes.find(({ name }) => name !== world.server.leader());
     world.server.freeze(standby?.name ?? "");
-    const looking = insightOf(world.cluster, { timers }).cluster("prod");
+    const pending = insightOf(world.cluster, { timers }).cluster("prod");
     while (world.server.calls.length < 9) await new Promise((resolve) => setImmediate(resolve));
     expect(begun.map(({ milliseconds }) => milliseconds)).toEqual([2500, 2900]);
     pass(2500);
-    const facts = await looking;
+    const facts = await pending;
     expect(facts?.nodes.find(({ name }) => name === standby?.name)?.state).toBe("silent");
     expect(facts?.nodes.filter(({ state }) => state === "active")).toHaveLength(1);
     world.server.thaw(standby?.name ?? "");
@@ -142,9 +142,9 @@ describe("insight into a cluster", () => {
     const { timers, pass } = handTimers();
     const hangs = async (): Promise<never> => await new Promise(() => {});
     const nodes = world.cluster.nodes.map((node) => ({ ...node, health: hangs, sealStatus: hangs }));
-    const looking = insightOf({ ...world.cluster, nodes }, { timers }).cluster("prod");
+    const pending = insightOf({ ...world.cluster, nodes }, { timers }).cluster("prod");
     pass(2900);
-    expect(await looking).toBeUndefined();
+    expect(await pending).toBeUndefined();
   });
 
   it("knows nothing of a cluster that nobody configured", async () => {

@@ -155,7 +155,7 @@ function recorder(logs: string[]): Logger {
   return { debug: write("debug"), info: write("info"), warn: write("warn"), error: write("error") };
 }
 
-/** A message as tests look for it: it may not be there, and then everything below throws. */
+/** The result of a search for a message. If it is missing, the helpers below throw. */
 type Found = { readonly text: string; readonly blocks: readonly unknown[] } | undefined;
 
 /** All text of a message: its fallback and its blocks. */

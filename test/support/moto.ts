@@ -17,7 +17,7 @@ export type RunningMoto = AsyncDisposable & {
   readonly client: S3Client;
   readonly createBucket: (bucket: string) => Promise<void>;
   readonly put: (bucket: string, key: string, bytes: number) => Promise<void>;
-  /** Makes a user who may do nothing, and has moto look at keys from now on; gives the user's. */
+  /** Makes a user who may do nothing, and has moto check keys from now on; gives the user's. */
   readonly createUser: () => Promise<typeof MOTO_KEYS>;
 };
 

@@ -12,7 +12,7 @@ export type PersonName = keyof typeof PEOPLE;
 /** As the stand-in's workspace has them. */
 export const USERS = Object.entries(PEOPLE).map(([name, id]) => ({ id, name }));
 
-/** `access.people` of a configuration: alice starts, bob and carol approve, dave looks, erin answers for what alice began. */
+/** `access.people` of a configuration: alice starts, bob and carol approve, dave views, erin answers for what alice began. */
 export const ACCESS = [
   { name: "alice", role: "responder", slack: PEOPLE.alice },
   { name: "bob", role: "approver", slack: PEOPLE.bob },

@@ -14,7 +14,7 @@ import { startTroubledWorld, USUAL_SCRAPE_MS, type TroubledWorld } from "./troub
 export type HealthyLife = {
   readonly product: ServerProduct;
   readonly minutes: number;
-  /** Two at a time look for ports in different places. */
+  /** Concurrent runs use different port ranges. */
   readonly ports?: PortRange;
   /** Receives progress messages. */
   readonly report: (line: string) => void;

@@ -25,7 +25,7 @@ async function waitForHealth(cluster: OpenBaoCluster, node: OpenBaoNode, code: n
   await waitFor(`${node.name} answer ${code}`, says, { everyMs: 250 });
 }
 
-/** `node.unseal()` waits to see the node unsealed, and this one may seal itself again between two looks. */
+/** `node.unseal()` waits to see the node unsealed, and this one may seal itself again between two polls. */
 async function unsealUntilRemoved(cluster: OpenBaoCluster, node: OpenBaoNode): Promise<void> {
   const hasJoined = async (): Promise<true | undefined> => {
     const { body } = await cluster.call(node, "GET", "sys/seal-status");
@@ -40,7 +40,7 @@ const TROUBLES: readonly Trouble[] = [
   {
     report: "V1",
     title: "A rebuilt node is on the list of members, and says itself that it was removed",
-    // OpenBao's nodes do not look whether they were removed.
+    // OpenBao's nodes do not check whether they were removed.
     only: "vault",
     problem: "removed-node",
     beside: ["too-few-voters", "quorum-at-risk"],

@@ -32,7 +32,7 @@ export type Trouble = {
   readonly make: (stage: Stage) => Promise<Made>;
 };
 
-/** A healthy cluster at which sealwatch has not looked yet. */
+/** A healthy cluster that sealwatch has not polled yet. */
 export type Stage = Pick<TroubledWorld, "cluster" | "backups" | "hold"> & {
   /** Begins to scrape, and waits until sealwatch finds the cluster well. Without it, sealwatch meets the trouble at its first look. */
   readonly watch: () => Promise<RunningPrometheus>;

@@ -16,7 +16,7 @@ export type TroubledWorld = DrillWorld & {
   readonly alertmanager: ShippedAlertmanager;
   /** The folder in which backups land. */
   readonly backups: string;
-  /** Lets Prometheus scrape: until then sealwatch does not look at the cluster. */
+  /** Lets Prometheus scrape: until then sealwatch does not poll the cluster. */
   readonly beginScrapes: () => Promise<void>;
   /** Loads the shipped rules with other changes than before. */
   readonly tune: (tuning: Tuning) => Promise<void>;

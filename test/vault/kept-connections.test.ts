@@ -7,7 +7,7 @@ import { createVaultNode } from "../../src/vault/node.ts";
 import { createVaultTransport } from "../../src/vault/transport.ts";
 import { startRelay } from "../support/relay.ts";
 
-/** After one look. Unless it is impatient, no timer fires, however slow the machine is. */
+/** After one poll. Unless it is impatient, no timer fires, however slow the machine is. */
 async function start({ isImpatient = false } = {}) {
   const held = new AsyncDisposableStack();
   const vault = held.use(await startSimulatedCluster({ clock: systemClock, nodes: 1 }));
@@ -19,31 +19,31 @@ async function start({ isImpatient = false } = {}) {
     { clock, timers: isImpatient ? systemTimers : { after: () => () => undefined } },
   );
   held.defer(transport.close);
-  const look = async () => await askNode(createVaultNode(transport, "vault-0"), { clock, call: { timeoutMs: 20_000 } });
-  await look();
-  return { relay, transport, time, look, [Symbol.asyncDispose]: async () => await held.disposeAsync() };
+  const poll = async () => await askNode(createVaultNode(transport, "vault-0"), { clock, call: { timeoutMs: 20_000 } });
+  await poll();
+  return { relay, transport, time, poll, [Symbol.asyncDispose]: async () => await held.disposeAsync() };
 }
 
 describe("kept connections", () => {
-  it("leave a look only the new connection of its probe, until they are ten minutes old", async () => {
+  it("leave a poll only the new connection of its probe, until they are ten minutes old", async () => {
     await using world = await start();
-    await world.look();
+    await world.poll();
     expect(world.relay.connections()).toBe(4 + 1);
     world.time.now = 601_000;
-    await world.look();
+    await world.poll();
     expect(world.relay.connections()).toBe(4 + 1 + 4);
   });
 
   it.each(["silently", "with a reset"] as const)("are no fault of the node when they are dropped %s", async (how) => {
     await using world = await start({ isImpatient: how === "silently" });
     world.relay.forget(how);
-    expect(await world.look()).toMatchObject({ state: "active", refusals: [] });
+    expect(await world.poll()).toMatchObject({ state: "active", refusals: [] });
   });
 
   it("do not hide that a node refuses new ones", async () => {
     await using world = await start();
     world.relay.refuseNew();
-    expect(await world.look()).toMatchObject({ state: "unreachable" });
+    expect(await world.poll()).toMatchObject({ state: "unreachable" });
   });
 
   it("carry no change", async () => {

@@ -193,7 +193,7 @@ describeWith(["openssl"], "what a TLS listener shows", () => {
     expect(certificate).toMatchObject({ trusted: true });
   });
 
-  it("is looked at over a connection that ends well: the listener sees no broken handshake and no open end", async () => {
+  it("is read over a connection that closes cleanly: the listener sees no broken handshake and no open end", async () => {
     const server = createTlsServer({ cert: readFileSync(good.certFile), key: readFileSync(good.keyFile) });
     const broken: unknown[] = [];
     server.on("tlsClientError", (error) => broken.push(error));

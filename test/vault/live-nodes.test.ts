@@ -53,7 +53,7 @@ function clusterOf(
   return { world, cluster, names, opened, closed, reported, unreadable };
 }
 
-describe("a cluster whose nodes are looked for", () => {
+describe("a cluster whose nodes are discovered", () => {
   it("reports a discovered node with an invalid address, and keeps the others", () => {
     const { names, reported } = clusterOf([at("vault-0")], [at("a", "https://no host:8200"), at("vault-1")]);
     expect(names()).toEqual(["vault-0", "vault-1"]);

@@ -3,7 +3,7 @@ import { sealCluster } from "../../src/actions/changes/seal-cluster.ts";
 import { sealNode } from "../../src/actions/changes/seal-node.ts";
 import { raftPeers } from "../../src/actions/checks/raft-peers.ts";
 import { sealThroughBalancer } from "../../src/actions/shared/seal-through-balancer.ts";
-import { lookAtEverySeal } from "../../src/actions/shared/seal.ts";
+import { probeAllSeals } from "../../src/actions/shared/seal.ts";
 import { systemClock as clock } from "../../src/app/system.ts";
 import { FailureError } from "../../src/lib/failure.ts";
 import { Secret } from "../../src/lib/secret.ts";
@@ -113,7 +113,7 @@ it("a seal is not done while a member that was never found may be unsealed", asy
   expect(await world.find()).toEqual(["entry", "vault-0"]);
   for (const name of ["vault-1", "vault-0"]) world.simulated.seal(name);
 
-  expect(await lookAtEverySeal(world.context)).toMatchObject({ verdict: "unknown" });
+  expect(await probeAllSeals(world.context)).toMatchObject({ verdict: "unknown" });
 });
 
 it.each([

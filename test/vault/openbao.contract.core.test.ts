@@ -18,8 +18,8 @@ describeWith(["openbao-previous"], "a real OpenBao that keeps its data in files"
   singleServerContract(async () => await startSingleServer("openbao-previous", "file"));
 });
 
-/** Looks at a sealed node, 25 ms apart, after which it is believed to live on. */
-const LOOKS = 10;
+/** The number of polls of a sealed node, 25 ms apart, after which it is assumed to have survived. */
+const POLLS = 10;
 
 /**
  * OpenBao 2.7.2 now and then dies of being sealed, just before or after its 204: a usage gauge that waited for the seal's
@@ -34,6 +34,6 @@ async function seal(cluster: OpenBaoCluster, name: string): Promise<void> {
     const { sealed } = body as { readonly sealed: boolean };
     if (!sealed) await cluster.call(node, "PUT", "sys/seal");
     seen = sealed ? seen + 1 : 0;
-    return seen >= LOOKS ? true : undefined;
+    return seen >= POLLS ? true : undefined;
   });
 }

@@ -41,7 +41,7 @@ describeWith(["chromium"], "the page that an alert links to, on a phone", () => 
       catalog: () => new Map(entries.map((entry) => [entry.runbook.id, entry])),
       summaries: declarations,
       clusters: () => [fakeCluster("prod", ["vault-0", "vault-1", "vault-2"])],
-      look: async () => view,
+      poll: async () => view,
       clock: { now: () => (now += 60_000) },
     });
     const server = await startHttpServer({ listen: "127.0.0.1:0", routers: [router] });

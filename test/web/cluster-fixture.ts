@@ -10,6 +10,6 @@ export function fakeCluster(name: string, nodes: readonly string[]): VaultCluste
 }
 
 /** Reports a sealed node for `prod`, and every other cluster as healthy. */
-export async function lookAt({ name }: VaultCluster): Promise<ClusterStatusView> {
+export async function pollFakeCluster({ name }: VaultCluster): Promise<ClusterStatusView> {
   return name === "prod" ? SEALED : { ...WELL, cluster: name };
 }

@@ -1,15 +1,15 @@
 import { describe, expect, it } from "@jest/globals";
 import { createClusterReader } from "../../src/web/cluster-reader.ts";
-import { fakeCluster, lookAt } from "./cluster-fixture.ts";
+import { fakeCluster, pollFakeCluster } from "./cluster-fixture.ts";
 
 describe("the cluster reader", () => {
-  it("looks once for all who ask within 2 s, and again after that", async () => {
+  it("polls once for all callers within 2 s, and again after that", async () => {
     let now = 1000;
-    const looks: string[] = [];
+    const polls: string[] = [];
     const read = createClusterReader(
       async (cluster) => {
-        looks.push(cluster.name);
-        return await lookAt(cluster);
+        polls.push(cluster.name);
+        return await pollFakeCluster(cluster);
       },
       { now: () => now },
     );
@@ -17,9 +17,9 @@ describe("the cluster reader", () => {
     await Promise.all([read(prod), read(prod), read(staging)]);
     now = 2999;
     await read(prod);
-    expect(looks).toEqual(["prod", "staging"]);
+    expect(polls).toEqual(["prod", "staging"]);
     now = 3000;
     await read(prod);
-    expect(looks).toEqual(["prod", "staging", "prod"]);
+    expect(polls).toEqual(["prod", "staging", "prod"]);
   });
 });

@@ -6,10 +6,10 @@ import { createWebRouter } from "../../src/web/router.ts";
 import { startHttpServer, type HttpServer } from "../../src/web/server/server.ts";
 import { requireBinary } from "../support/binaries.ts";
 import { describeWith } from "../support/real.ts";
-import { fakeCluster, lookAt } from "./cluster-fixture.ts";
+import { fakeCluster, pollFakeCluster } from "./cluster-fixture.ts";
 import { atGate, loaded, lostPeer, manual, NIGHT, resolved, shownRuns } from "./runs.ts";
 
-/** Chromium looks for its maker's hosts unless it is told not to. */
+/** Without these flags, Chromium contacts Google's hosts. */
 const QUIET = [
   "--no-sandbox",
   "--disable-gpu",
@@ -56,7 +56,7 @@ describeWith(["chromium"], "a run's page in a browser", () => {
       catalog: () => new Map([[lostPeer.id, { runbook: lostPeer, included: {} }]]),
       summaries: { checks, actions },
       clusters: () => [fakeCluster("prod", [])],
-      look: lookAt,
+      poll: pollFakeCluster,
       clock: { now: () => NIGHT + 120_000 },
     });
     return await startHttpServer({ listen, routers: [router] });

@@ -9,7 +9,7 @@ import type { WebOptions } from "../../src/web/routes/web.ts";
 import { startHttpServer, type HttpServer } from "../../src/web/server/server.ts";
 import { IS_SEALED, SEALED, problemView } from "../slack/status-views.ts";
 import { positionOf } from "../support/position.ts";
-import { fakeCluster, lookAt } from "./cluster-fixture.ts";
+import { fakeCluster, pollFakeCluster } from "./cluster-fixture.ts";
 import {
   asking,
   atGate,
@@ -38,7 +38,7 @@ async function start(changes: Partial<WebOptions> & { runbook?: Runbook } = {}) 
     catalog: () => new Map([[runbook.id, { runbook, included: {} }]]),
     summaries: { checks, actions },
     clusters: () => [fakeCluster("prod", ["vault-0", "vault-1", "vault-2"]), fakeCluster("staging", ["stage-0"])],
-    look: lookAt,
+    poll: pollFakeCluster,
     clock: { now: () => NIGHT + 120_000 },
     ...changes,
   });
@@ -116,7 +116,7 @@ describe("the overview", () => {
 
   it("says of a cluster what cannot be said", async () => {
     const unknown = ["not known: leader-writes-nothing, because no token is configured"];
-    const { get } = await start({ look: async () => ({ ...SEALED, unknown, gaps: "Not checked." }) });
+    const { get } = await start({ poll: async () => ({ ...SEALED, unknown, gaps: "Not checked." }) });
     expect(seen((await get("/")).html)).toContain(`Not checked. ${unknown[0]}`);
   });
 });
@@ -488,7 +488,7 @@ describe("every page", () => {
         const { get } = await start({
           runs: shownRuns(loaded(hostile(text))),
           runbook: { ...lostPeer, meaning: text, title: text },
-          look: async () => ({
+          poll: async () => ({
             ...SEALED,
             cluster: text,
             doNot: [text],

@@ -63,20 +63,20 @@ function place(rows: Dashboard["rows"]): readonly PlacedPanel[] {
 }
 
 /** Sorted by name, and looked up again when the time range changes. */
-const LOOKED_UP = { type: "query", datasource: DATASOURCE, sort: 1, refresh: 2 } as const;
+const QUERY_VARIABLE = { type: "query", datasource: DATASOURCE, sort: 1, refresh: 2 } as const;
 
 const EXAMPLE_ADDRESS = "https://sealwatch.example.org";
 
 const VARIABLES: readonly Json<Grafana.VariableModel>[] = [
   { type: "datasource", name: "datasource", label: "Data source", query: "prometheus", refresh: 1 },
   {
-    ...LOOKED_UP,
+    ...QUERY_VARIABLE,
     name: "cluster",
     label: "Cluster",
     query: "label_values(sealwatch_cluster_expected_nodes, vault_cluster)",
   },
   {
-    ...LOOKED_UP,
+    ...QUERY_VARIABLE,
     name: "node",
     label: "Node",
     query: `label_values(sealwatch_node_up{${CLUSTER}}, vault_node)`,

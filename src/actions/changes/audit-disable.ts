@@ -52,7 +52,7 @@ export const auditDisable = defineAction({
     await active.change(auditDeviceRemoval(bare(device)), await auditedCall(context, { signal: context.signal }));
     return { disabled: bare(device) };
   },
-  probe: async (context, { device }) => await orUnknown(context, async () => await lookAtDevices(context, device)),
+  probe: async (context, { device }) => await orUnknown(context, async () => await probeDevices(context, device)),
   readWithinMs: AUDIT_WRITES_MS,
   // Four requests: log in, mint the token, list the devices, disable one.
   performWithinMs: 4 * AUDITED_CALL_MS,
@@ -158,7 +158,7 @@ function declaredFact(device: string, declared: readonly string[] | undefined): 
   return { name: "by-api", ok: !inFile, value: inFile ? "declared" : "free", text };
 }
 
-async function lookAtDevices(context: ActionContext, device: string): Promise<Probe> {
+async function probeDevices(context: ActionContext, device: string): Promise<Probe> {
   const active = await readActive(context);
   const devices = await active.read(sysAudit, await auditedCall(context));
   const names = devices.map(({ path }) => path).join(", ") || "none";

@@ -57,7 +57,7 @@ export const execRun = defineAction({
   },
   probe: async (context, input) => {
     const filled = fillCommand(context, input);
-    return await orUnknown(context, async () => await look(context, filled));
+    return await orUnknown(context, async () => await runVerifyCommand(context, filled));
   },
   withoutProof: (context, input) =>
     fillCommand(context, Input.parse(input)).verify === undefined ? "people-decide" : undefined,
@@ -89,7 +89,7 @@ function commandFact({ command, argv, verify }: FilledCommand): Precondition {
   };
 }
 
-async function look(context: ActionContext, { command, verify }: FilledCommand): Promise<Probe> {
+async function runVerifyCommand(context: ActionContext, { command, verify }: FilledCommand): Promise<Probe> {
   if (verify === undefined || command.verify === undefined)
     return { verdict: "unknown", evidence: `${command.name} has no \`verify\`: check whether it took effect` };
   const end = await requireExec(context).verify(command, verify, { signal: context.signal });

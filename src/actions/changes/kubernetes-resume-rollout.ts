@@ -12,7 +12,7 @@ import {
   workloadOf,
 } from "../shared/kubernetes/workload.ts";
 
-/** Only when no pod is outdated, because Kubernetes would replace such pods without a look at raft. */
+/** Only when no pod is outdated, because Kubernetes would replace such pods without checking raft. */
 export const kubernetesResumeRollout = defineAction({
   name: "kubernetes.resume-rollout",
   summary: "Give the StatefulSet its update strategy back",

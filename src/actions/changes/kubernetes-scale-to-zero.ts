@@ -52,7 +52,7 @@ export const kubernetesScaleToZero = defineAction({
     await workload.change({ kind: "scale", statefulSet, replicas: 0 }, context);
     return { from: statefulSet.replicas };
   },
-  probe: async (context) => await orUnknown(context, async () => await lookAtPods(context)),
+  probe: async (context) => await orUnknown(context, async () => await probePods(context)),
   verifyWithinMs: 120_000,
 });
 
@@ -83,7 +83,7 @@ function healingFact({ managers }: StatefulSet, healers: readonly SelfHealerStat
   return { ...fact, text: `it seems to be managed by ${managers.join(" and ")}, which may scale it up again` };
 }
 
-async function lookAtPods(context: ActionContext): Promise<Probe> {
+async function probePods(context: ActionContext): Promise<Probe> {
   const workload = workloadOf(context);
   const set = await workload.statefulSet(context);
   if (set.replicas > 0) return { verdict: "not-done", evidence: `${set.name} is scaled to ${set.replicas}` };

@@ -70,7 +70,7 @@ export const raftRemovePeer = defineAction({
     return { removed_id: member.nodeId };
   },
   probe: async (context, { node }, { facts }) =>
-    await orUnknown(context, async () => await lookAtMembers(context, node, approvedValue(facts, RAFT_ID))),
+    await orUnknown(context, async () => await probeMembers(context, node, approvedValue(facts, RAFT_ID))),
   verifyWithinMs: 10_000,
 });
 
@@ -120,7 +120,7 @@ async function readListing(
 }
 
 /** By the approved id, because a node that was renamed since would not be found, and seem removed. */
-async function lookAtMembers(context: ActionContext, name: string, id: unknown): Promise<Probe> {
+async function probeMembers(context: ActionContext, name: string, id: unknown): Promise<Probe> {
   const listing = await readListing(context);
   const member =
     typeof id === "string"

@@ -68,7 +68,7 @@ const action = defineAction({
     const { name, path, rate, interval_seconds } = input;
     return { name, path, rate, interval_seconds };
   },
-  probe: async (context, input) => await orUnknown(context, async () => await lookAtQuota(context, input)),
+  probe: async (context, input) => await orUnknown(context, async () => await probeQuota(context, input)),
   verifyWithinMs: 10_000,
 });
 
@@ -129,7 +129,7 @@ function currentFact({ name }: Input, current: RateLimitQuota | undefined): Prec
   return { name: "current", ok: true, value: quotaValue(current), text };
 }
 
-async function lookAtQuota(context: ActionContext, input: Input): Promise<Probe> {
+async function probeQuota(context: ActionContext, input: Input): Promise<Probe> {
   const active = await readActive(context);
   const found = await readQuota(context, active, input.name);
   if (found === undefined) return { verdict: "not-done", evidence: `${active.name} lists no quota ${input.name}` };

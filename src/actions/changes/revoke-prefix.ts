@@ -39,7 +39,7 @@ const SHOWN_IRREVOCABLE = 3;
  * The probe looks up at most this many leases one by one. If more remain and their number does not fall, it cannot
  * report success.
  */
-const LOOKED_UP = 200;
+const MAX_LOOKUPS = 200;
 
 const Input = z.strictObject({
   prefix: z
@@ -83,7 +83,7 @@ const action = defineAction({
     return { prefix: canonicalPrefix(prefix) };
   },
   probe: async (context, { prefix }, { at }) =>
-    await orUnknown(context, async () => await lookForLeases(context, prefix, at)),
+    await orUnknown(context, async () => await probeLeases(context, prefix, at)),
   // OpenBao revokes a few hundred leases per second, and far fewer with a slow backend.
   probeEveryMs: 10_000,
   verifyWithinMs: 600_000,
@@ -149,12 +149,12 @@ function ownFact(prefix: string, own: boolean): Precondition {
  * running. Leases created after the call (by good clients, or through a quota) were not meant to be revoked, and do not
  * count.
  */
-async function lookForLeases(context: ActionContext, prefix: string, since: Timestamp): Promise<Probe> {
+async function probeLeases(context: ActionContext, prefix: string, since: Timestamp): Promise<Probe> {
   const active = await readActive(context);
   const { place, why } = await readPrefixScope(context, active, prefix);
   // A list in the wrong namespace is empty too.
   if (why !== undefined) return { verdict: "unknown", evidence: `cannot count the leases below ${prefix}: ${why}` };
-  const at = { ...place, atMost: COUNTED, samples: LOOKED_UP };
+  const at = { ...place, atMost: COUNTED, samples: MAX_LOOKUPS };
   const first = await readLeasesBelow(context, active, at);
   if (isNone(first)) return { verdict: "done", evidence: `${active.name} lists no lease below ${prefix}` };
   const irrevocable = await readIrrevocable(context, active, place);

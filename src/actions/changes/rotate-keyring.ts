@@ -49,7 +49,7 @@ const action = defineAction({
     await active.change(keyringRotation, changeCall(context));
     return { replaced_term: term };
   },
-  probe: async (context, { term }) => await orUnknown(context, async () => await lookAtTerm(context, term)),
+  probe: async (context, { term }) => await orUnknown(context, async () => await probeTerm(context, term)),
   verifyWithinMs: 10_000,
 });
 
@@ -77,7 +77,7 @@ function termFact(now: number, term: number): Precondition {
   return { name: "term", ok, value: now, text };
 }
 
-async function lookAtTerm(context: ActionContext, term: number): Promise<Probe> {
+async function probeTerm(context: ActionContext, term: number): Promise<Probe> {
   const active = await readActive(context);
   const { term: now } = await active.read(sysKeyStatus, nodeRead(context));
   const evidence = `the key in use on ${active.name} has term ${now}`;

@@ -12,7 +12,7 @@ import { RAFT_VIEW_POLICY } from "../shared/raft.ts";
 import { sealThroughBalancer } from "../shared/seal-through-balancer.ts";
 import {
   type NodeSeal,
-  lookAtEverySeal,
+  probeAllSeals,
   sealLeaderAfterLeader,
   sealStandbysFirst,
   throwIfNothingWasSealed,
@@ -83,7 +83,7 @@ export const sealCluster = defineAction({
   },
   probe: async (context, { cluster }) => {
     requireNamedCluster(context, cluster, "check the seal of");
-    return await orUnknown(context, async () => await lookAtEverySeal(context));
+    return await orUnknown(context, async () => await probeAllSeals(context));
   },
   verifyWithinMs: 30_000,
   performWithinMs: 4 * AUDITED_CALL_MS,

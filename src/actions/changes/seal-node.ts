@@ -51,7 +51,7 @@ export const sealNode = defineAction({
   },
   probe: async (context, { node }) => {
     const target = context.cluster.node(node);
-    return await orUnknown(context, async () => await lookAtSeal(context, target));
+    return await orUnknown(context, async () => await probeSeal(context, target));
   },
   verifyWithinMs: 20_000,
 });
@@ -115,7 +115,7 @@ function leftFact({ topology }: RaftView, node: string): Precondition {
   };
 }
 
-async function lookAtSeal(context: ActionContext, target: VaultNode): Promise<Probe> {
+async function probeSeal(context: ActionContext, target: VaultNode): Promise<Probe> {
   const { sealed, type, recoverySeal } = await target.sealStatus(nodeRead(context));
   const { name } = target;
   if (sealed) return { verdict: "done", evidence: `${name} says that it is sealed` };

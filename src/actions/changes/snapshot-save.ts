@@ -67,7 +67,7 @@ export const snapshotSave = defineAction({
       throw error;
     }
   },
-  probe: async (context, input) => await orUnknown(context, async () => await lookForFile(context, input)),
+  probe: async (context, input) => await orUnknown(context, async () => await probeFile(context, input)),
   probeTimeoutMs: 300_000,
   verifyWithinMs: 60_000,
   performWithinMs: 3_600_000,
@@ -142,7 +142,7 @@ async function leave(body: AsyncIterable<Uint8Array>): Promise<void> {
 /**
  * The name was unused at approval, and only complete files get a name. So a file with this name comes from this call.
  */
-async function lookForFile(context: ActionContext, { name, destination }: Input): Promise<Probe> {
+async function probeFile(context: ActionContext, { name, destination }: Input): Promise<Probe> {
   const { cluster, signal } = context;
   const found = await targetOf(context).find(cluster.name, name, { signal, destination });
   if (found === undefined) return { verdict: "not-done", evidence: `there is no intact ${name}` };

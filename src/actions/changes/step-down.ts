@@ -65,7 +65,7 @@ export const stepDown = defineAction({
   },
   probe: async (context, { node }, { at }) => {
     context.cluster.node(node);
-    return await orUnknown(context, async () => await lookWhoLeads(context, node, at));
+    return await orUnknown(context, async () => await probeLeader(context, node, at));
   },
   // OpenBao answers at once, but steps down only when its requests in flight have ended, which it limits to 90 s.
   verifyWithinMs: 120_000,
@@ -88,7 +88,7 @@ function leadsFact({ name }: VaultNode, node: string): Precondition {
   return { name: "leads", ok: leads, value: leads, text };
 }
 
-async function lookWhoLeads(context: ActionContext, node: string, at: number): Promise<Probe> {
+async function probeLeader(context: ActionContext, node: string, at: number): Promise<Probe> {
   await context.cluster.identity(nodeRead(context));
   const latest = await readLatestLeader(context);
   if (latest === undefined) return { verdict: "unknown", evidence: "no node calls itself active yet" };

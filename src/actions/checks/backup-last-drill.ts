@@ -4,7 +4,10 @@ import { defineCheck } from "../action.ts";
 import { ended } from "../sentence.ts";
 import { restoreDrillsOf } from "../shared/restore-drills.ts";
 
-/** Reads the store, which also has the drills of `sealwatch drill restore`, and looks at the place of the next. */
+/**
+ * Reads the store, which also has the drills of `sealwatch drill restore`, and checks the environment in which the next
+ * would run.
+ */
 export const backupLastDrill = defineCheck({
   name: "backup.last-drill",
   summary: "Read the result of the last restore drill",

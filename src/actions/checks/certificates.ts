@@ -5,7 +5,7 @@ import { formatDuration } from "../../lib/duration.ts";
 import type { ListenerCertificate } from "../../vault/call.ts";
 import { defineCheck } from "../action.ts";
 import { counted, naming } from "../sentence.ts";
-import { lookAtNode, namedBy, type SeenNode } from "../shared/nodes.ts";
+import { observeNode, namedBy, type SeenNode } from "../shared/nodes.ts";
 
 const Names = z.array(z.string());
 const DAY_MS = 86_400_000;
@@ -60,7 +60,7 @@ export const certificates = defineCheck({
   read: async (context, { days }) => {
     const seen = await Promise.all(
       context.cluster.nodes.map(
-        async (node) => await lookAtNode(context, node, ["listener", "sys/health", "sys/leader"]),
+        async (node) => await observeNode(context, node, ["listener", "sys/health", "sys/leader"]),
       ),
     );
     const now = context.clock.now();

@@ -1,10 +1,10 @@
 import { z } from "zod";
 import type { NodeState } from "../../diagnosis/node-state.ts";
-import { claimOf, type NodeStatus } from "../../diagnosis/picture.ts";
+import { claimOf, type NodeStatus } from "../../diagnosis/observation.ts";
 import { compareVersions, parseVersion } from "../../lib/version.ts";
 import { defineCheck } from "../action.ts";
 import { ended } from "../sentence.ts";
-import { lookAtNode } from "../shared/nodes.ts";
+import { observeNode } from "../shared/nodes.ts";
 
 const Wanted = z.strictObject({
   node: z.string().describe("The configured name of the node to ask."),
@@ -43,7 +43,7 @@ export const restoreTarget = defineCheck({
   policy: [],
   read: async (context, wanted) => {
     const node = context.cluster.node(wanted.node);
-    const seen = await lookAtNode(context, node, ["sys/health", "sys/seal-status", "sys/leader"]);
+    const seen = await observeNode(context, node, ["sys/health", "sys/seal-status", "sys/leader"]);
     const { status } = seen.view;
     const whole = { expected_nodes: context.cluster.expectedNodes };
     if (status === undefined) return { ...whole, ...SILENT };

@@ -16,8 +16,8 @@ const NOTHING = {
 };
 
 /**
- * Looks in sealwatch's own store and calls no node. Dry runs do not count. Drills do, because their calls are real. A
- * run that asks for its own runbook finds itself.
+ * Reads sealwatch's own store and calls no node. Dry runs do not count. Drills do, because their calls are real. A run
+ * that queries its own runbook finds itself.
  */
 export const runLatest = defineCheck({
   name: "run.latest",

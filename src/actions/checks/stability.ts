@@ -10,8 +10,8 @@ import { askWhoLeads, isForeign, leadersOf, namedBy, type SeenNode } from "../sh
 const Names = z.array(z.string());
 const Time = z.coerce.date().transform((time) => time.getTime());
 
-/** Three looks take five seconds, or seven if a node hangs and each look takes two. */
-const LOOKS = 3;
+/** Three polls take five seconds, or seven if a node hangs and each poll takes two. */
+const POLL_COUNT = 3;
 const EVERY_MS = 2500;
 const SHORTEST_MS = 500;
 
@@ -55,10 +55,10 @@ export const stability = defineCheck({
   },
   policy: [],
   read: async (context) => {
-    const looks = [await look(context)];
-    while (looks.length < LOOKS) looks.push(await lookAgain(context, looks.at(-1)));
-    const last = looks.at(-1)?.reports ?? [];
-    const leads = looks.map(({ reports }) => leadOf(reports));
+    const observations = [await poll(context)];
+    while (observations.length < POLL_COUNT) observations.push(await pollAgain(context, observations.at(-1)));
+    const last = observations.at(-1)?.reports ?? [];
+    const leads = observations.map(({ reports }) => leadOf(reports));
     const leader = leads.at(-1)?.name ?? "";
     const responding = last.filter((report) => report.leader !== undefined);
     return {
@@ -66,7 +66,7 @@ export const stability = defineCheck({
       known: leader !== "",
       leader,
       leads_seconds: leadsSeconds(last, leader),
-      most_active: Math.max(...looks.map(({ reports }) => claims(reports).length)),
+      most_active: Math.max(...observations.map(({ reports }) => claims(reports).length)),
       answering_names: responding.map(({ node }) => node.name),
       disagreeing_names: responding.filter((report) => namedBy(report, last) !== leader).map(({ node }) => node.name),
       ...judgeIndexes(responding),
@@ -75,15 +75,15 @@ export const stability = defineCheck({
   },
 });
 
-type Look = { readonly at: number; readonly reports: readonly SeenNode[] };
+type LeaderObservation = { readonly at: number; readonly reports: readonly SeenNode[] };
 
 /**
- * Who leads at one look, and since when; both are empty if no node does. `alone` is false then, and if two nodes claim
- * to lead.
+ * The leader at one poll, and its active time; both are empty without a leader. `alone` is false then, and if two nodes
+ * claim to be active.
  */
 type Lead = { readonly name: string; readonly since: string; readonly alone: boolean };
 
-async function look(context: ActionContext): Promise<Look> {
+async function poll(context: ActionContext): Promise<LeaderObservation> {
   const at = context.clock.now();
   const reports = await askWhoLeads(context);
   const [first] = leadersOf(reports);
@@ -104,10 +104,10 @@ function behindLimit(cluster: string, leader: string): FailureError {
   });
 }
 
-async function lookAgain(context: ActionContext, before: Look | undefined): Promise<Look> {
+async function pollAgain(context: ActionContext, before: LeaderObservation | undefined): Promise<LeaderObservation> {
   const passed = before === undefined ? 0 : context.clock.now() - before.at;
   await pause(context, Math.max(SHORTEST_MS, EVERY_MS - passed));
-  return await look(context);
+  return await poll(context);
 }
 
 function claims(reports: readonly SeenNode[]): readonly Omit<Lead, "alone">[] {

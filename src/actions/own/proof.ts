@@ -43,7 +43,7 @@ type Seen = z.infer<typeof State> & { readonly evidence: string };
  * call's effect.
  */
 export async function readProofFact(context: ActionContext, filled: Filled, proof: CallProof): Promise<Precondition> {
-  const { holds, value, evidence } = await look(context, filled, proof);
+  const { holds, value, evidence } = await observeProof(context, filled, proof);
   const fact = { name: "proof", value: { holds, value: proof.changes ? value : null } };
   if (holds === null)
     return { ...fact, ok: !proof.changes, text: `the proof cannot be read before the call: ${evidence}` };
@@ -58,7 +58,7 @@ export async function probeProof(
   { facts = [], isAnswered = false }: ProbedAttempt,
 ): Promise<Probe> {
   const before = State.safeParse(facts.find(({ name }) => name === "proof")?.value).data;
-  const { holds, value, evidence } = await look(context, filled, proof);
+  const { holds, value, evidence } = await observeProof(context, filled, proof);
   if (holds === null) return { verdict: "unknown", evidence };
   if (proof.changes) return judgeChange(before, { holds, value, evidence });
   if (!holds) return { verdict: "not-done", evidence };
@@ -76,7 +76,7 @@ function judgeChange(before: z.infer<typeof State> | undefined, { value, evidenc
 }
 
 /** Throws only on abort. */
-async function look(context: ActionContext, filled: Filled, proof: CallProof): Promise<Seen> {
+async function observeProof(context: ActionContext, filled: Filled, proof: CallProof): Promise<Seen> {
   const source = sourceText(filled, proof);
   try {
     const { reply, said } = await read(context, filled, proof);

@@ -164,9 +164,9 @@ export async function readAuditWrites(context: ActionContext, active: VaultNode)
     askWhileBlocked(context, active),
   ]);
   if (first === undefined || second === undefined) return { devices, writing: [], idle: [], isBlocked };
-  const look = { leader: active.name, listed: devices, at: context.clock.now() };
-  const before = followDevices({ ...look, samples: first });
-  const after = followDevices({ ...look, samples: second }, before);
+  const observation = { leader: active.name, listed: devices, at: context.clock.now() };
+  const before = followDevices({ ...observation, samples: first });
+  const after = followDevices({ ...observation, samples: second }, before);
   const grown = after.devices.filter(({ written = 0 }, index) => written > (before.devices[index]?.written ?? 0));
   return {
     devices,

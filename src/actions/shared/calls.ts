@@ -69,9 +69,9 @@ export async function ifThere<T>(read: Promise<T>): Promise<T | undefined> {
 }
 
 /** Turns a failure during a probe into the verdict `unknown`, with the message as evidence. Still throws on abort. */
-export async function orUnknown(context: Pick<ActionContext, "signal">, look: () => Promise<Probe>): Promise<Probe> {
+export async function orUnknown(context: Pick<ActionContext, "signal">, probe: () => Promise<Probe>): Promise<Probe> {
   try {
-    return await look();
+    return await probe();
   } catch (error) {
     if (context.signal.aborted || !(error instanceof FailureError)) throw error;
     return { verdict: "unknown", evidence: error.message };

@@ -1,5 +1,5 @@
 import { withoutRole, type NodeState } from "../../diagnosis/node-state.ts";
-import { judgeKin, viewNode, maskForeignNodes, type NodeView } from "../../diagnosis/picture.ts";
+import { judgeKin, viewNode, maskForeignNodes, type NodeView } from "../../diagnosis/observation.ts";
 import { askNode, type NodeProbe, type Question } from "../../diagnosis/probe-nodes.ts";
 import { FailureError, type Obstacle } from "../../lib/failure.ts";
 import { leaderNamed, waysToLeader } from "../../lib/leadership.ts";
@@ -16,7 +16,7 @@ export type SeenNode = NodeProbe & { readonly view: NodeView };
  * not answer is a result; an abort is thrown. Without the question `listener`, a silent node and a stopped one are both
  * just `unreached`.
  */
-async function lookAtNodes(context: ActionContext, only: readonly Question[]): Promise<readonly SeenNode[]> {
+async function observeNodes(context: ActionContext, only: readonly Question[]): Promise<readonly SeenNode[]> {
   const { cluster } = context;
   const probes = await Promise.all(cluster.nodes.map(async (node) => await ask(context, node, only)));
   const kinOf = judgeKin(cluster, probes);
@@ -24,7 +24,7 @@ async function lookAtNodes(context: ActionContext, only: readonly Question[]): P
 }
 
 /** The same for one node. Without the others, it cannot tell which cluster the node belongs to. */
-export async function lookAtNode(
+export async function observeNode(
   context: ActionContext,
   node: VaultNode,
   only: readonly Question[],
@@ -52,7 +52,7 @@ export type NodeReading = {
 
 /** Reads `sys/health` (no token). A failure becomes a state; only an abort is thrown. */
 export async function readNodeState(context: ActionContext, node: VaultNode): Promise<NodeReading> {
-  return readingOf(await lookAtNode(context, node, ["sys/health"]));
+  return readingOf(await observeNode(context, node, ["sys/health"]));
 }
 
 /**
@@ -60,7 +60,7 @@ export async function readNodeState(context: ActionContext, node: VaultNode): Pr
  * `wrong-cluster`: whatever its state, our cluster is one node short.
  */
 export async function readNodeStates(context: ActionContext): Promise<readonly NodeReading[]> {
-  const seen = await lookAtNodes(context, ["sys/health"]);
+  const seen = await observeNodes(context, ["sys/health"]);
   const counted = maskForeignNodes(context.cluster, seen);
   return seen.map(readingOf).map((reading, index) => {
     const failure = counted[index]?.failure;
@@ -89,7 +89,7 @@ function readingOf({ node, health, view }: SeenNode): NodeReading {
 
 /** Asks every node who leads. A node of another cluster cannot speak for ours, so its `leader` is undefined. */
 export async function askWhoLeads(context: ActionContext): Promise<readonly SeenNode[]> {
-  const seen = await lookAtNodes(context, ["sys/health", "sys/leader"]);
+  const seen = await observeNodes(context, ["sys/health", "sys/leader"]);
   return seen.map((report) => (isForeign(report) ? { ...report, leader: undefined } : report));
 }
 

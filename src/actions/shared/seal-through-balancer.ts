@@ -41,7 +41,7 @@ async function sealWhileItServes(context: ActionContext, balancer: VaultNode): P
   const latest = clock.now() + LONGEST_MS;
   let end = clock.now() + HANDOVER_MS;
   // Also limited by count, because the clock may be set back.
-  for (let look = 0; look * PAUSE_MS < LONGEST_MS && clock.now() < end; look++) {
+  for (let attempt = 0; attempt * PAUSE_MS < LONGEST_MS && clock.now() < end; attempt++) {
     const health = await unlessFailed(context, async () => await balancer.health(anew));
     if (health?.sealed === false && isIdentified(health.clusterId, clusterId)) {
       // A load balancer may fail over to another cluster, and a replica may accept the same token.

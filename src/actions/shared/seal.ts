@@ -116,7 +116,7 @@ const PAUSE_MS = 500;
 async function waitForLeader(context: ActionContext, withinMs: number): Promise<VaultNode | undefined> {
   const end = context.clock.now() + withinMs;
   // Limited by time, because asking a frozen node takes 2 s, and by count, because the clock may be set back.
-  for (let look = 0; look * PAUSE_MS < withinMs && context.clock.now() < end; look++) {
+  for (let attempt = 0; attempt * PAUSE_MS < withinMs && context.clock.now() < end; attempt++) {
     try {
       return await context.cluster.activeNode(nodeRead(context));
     } catch (error) {
@@ -137,10 +137,10 @@ type Seen = { readonly name: string; readonly state: Extract<NodeState, "sealed"
  * HashiCorp Vault seals only leaders, and its standbys serve nothing without one. There the call is done once the
  * cluster has stopped.
  */
-export async function lookAtEverySeal(context: ActionContext): Promise<Probe> {
+export async function probeAllSeals(context: ActionContext): Promise<Probe> {
   const { cluster } = context;
   await cluster.identity(nodeRead(context));
-  const seen = await Promise.all(cluster.nodes.map(async (node) => await look(context, node)));
+  const seen = await Promise.all(cluster.nodes.map(async (node) => await readSealState(context, node)));
   const said = seen.map(({ name, state }) => `${name} ${SEAL_STATE_LABELS[state]}`).join(", ");
   const open = seen.filter(({ state }) => state === "unsealed");
   if (describeHiddenNodes(cluster) !== "")
@@ -166,7 +166,7 @@ export async function lookAtEverySeal(context: ActionContext): Promise<Probe> {
 
 const SEAL_STATE_LABELS = { sealed: "is sealed", unsealed: "is unsealed", unreachable: "does not answer" } as const;
 
-async function look(context: ActionContext, node: VaultNode): Promise<Seen> {
+async function readSealState(context: ActionContext, node: VaultNode): Promise<Seen> {
   const said = await unlessFailed(context, async () => await node.sealStatus(nodeRead(context)));
   if (said === undefined) return { name: node.name, state: "unreachable" };
   return { name: node.name, state: said.sealed ? "sealed" : "unsealed" };

@@ -2,12 +2,12 @@ import { readMembersOfStandbys } from "../../diagnosis/facts/layout.ts";
 import { toMembers } from "../../diagnosis/facts/members.ts";
 import type { Member } from "../../diagnosis/facts/members.ts";
 import { progressAt } from "../../diagnosis/facts/progress.ts";
-import { viewPlacement } from "../../diagnosis/picture.ts";
+import { viewPlacement } from "../../diagnosis/observation.ts";
 import { findTopology } from "../../diagnosis/topology.ts";
 import type { Topology, TopologySources } from "../../diagnosis/topology.ts";
 import type { ActionContext } from "../action.ts";
 import { nodeRead, unauditedRead, unlessFailed } from "./calls.ts";
-import { completeView, lookAtNode } from "./nodes.ts";
+import { completeView, observeNode } from "./nodes.ts";
 import type { NodeReading } from "./nodes.ts";
 
 /** Asks the leader for its members. Without a token or a leader it uses the standbys' list, or the remembered one. */
@@ -90,7 +90,7 @@ async function readProgressInDoubt(
       state !== "unreachable" &&
       (last[name]?.standsSince !== undefined || members.some(({ node, lag }) => node === name && lag !== undefined)),
   );
-  const seen = await Promise.all(doubted.map(async ({ node }) => await lookAtNode(context, node, ["sys/leader"])));
+  const seen = await Promise.all(doubted.map(async ({ node }) => await observeNode(context, node, ["sys/leader"])));
   return Object.fromEntries(
     seen.map(({ node, leader }) => [
       node.name,

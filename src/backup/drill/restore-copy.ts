@@ -86,7 +86,7 @@ export function notRestored(): FailureError {
 export async function awaitShares(bench: Bench, withinMs: number, progress: (text: string) => void): Promise<number> {
   const { threshold } = await sealStatus(bench);
   let entered: number | undefined;
-  const look = async (): Promise<number | undefined> => {
+  const check = async (): Promise<number | undefined> => {
     const status = await sealStatus(bench);
     if (!status.sealed) return threshold;
     if (status.progress !== entered)
@@ -94,7 +94,7 @@ export async function awaitShares(bench: Bench, withinMs: number, progress: (tex
     entered = status.progress;
     return undefined;
   };
-  const done = await poll(bench, "unseal", withinMs, look);
+  const done = await poll(bench, "unseal", withinMs, check);
   if (done !== undefined) return done;
   throw refusal(
     `after ${formatDuration(withinMs)} the copy had ${entered ?? 0} of the ${threshold} key shares that it needs; ` +
@@ -130,23 +130,23 @@ function nodeOf({ server }: Bench) {
   return createVaultNode(server.connect(), "scratch");
 }
 
-async function until<T>(bench: Bench, task: string, look: () => Promise<T | undefined>): Promise<T> {
+async function until<T>(bench: Bench, task: string, check: () => Promise<T | undefined>): Promise<T> {
   const withinMs = patienceMs(bench);
-  const seen = await poll(bench, task, withinMs, look);
+  const seen = await poll(bench, task, withinMs, check);
   if (seen !== undefined) return seen;
   throw refusal(`the scratch server did not ${task} within ${formatDuration(withinMs)}; check its machine's load`);
 }
 
-/** Undefined when the time is over. A failed look means "not yet": a server that starts or restores does not answer. */
+/** Undefined when the time is over. A failed check means "not yet": a server that starts or restores does not respond. */
 async function poll<T>(
   { server, clock, timers, signal }: Bench,
   task: string,
   withinMs: number,
-  look: () => Promise<T | undefined>,
+  check: () => Promise<T | undefined>,
 ): Promise<T | undefined> {
   const deadline = clock.now() + withinMs;
   do {
-    const seen = await look().catch((error: unknown) => {
+    const seen = await check().catch((error: unknown) => {
       if (!(error instanceof FailureError)) throw error;
       return undefined;
     });

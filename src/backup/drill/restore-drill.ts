@@ -99,12 +99,12 @@ export async function drillRestore(
 export async function findLacks(
   config: ClusterConfig,
   destination: string,
-  looking: Omit<Looking, "sourceFacts">,
+  preflight: Omit<PreflightOptions, "sourceFacts">,
 ): Promise<readonly string[]> {
-  return (await findNeeds(config, destination, { ...looking, sourceFacts: undefined })).lacks;
+  return (await findNeeds(config, destination, { ...preflight, sourceFacts: undefined })).lacks;
 }
 
-type Looking = DrillSetup & {
+type PreflightOptions = DrillSetup & {
   readonly environment: SecretEnvironment;
   readonly sourceFacts: SourceFacts | undefined;
   readonly signal: AbortSignal;
@@ -118,16 +118,16 @@ type ServerNeeds = {
 async function findNeeds(
   config: ClusterConfig,
   destination: string,
-  looking: Looking,
+  preflight: PreflightOptions,
 ): Promise<ServerNeeds & { readonly place?: StoredPlace }> {
-  const place = findPlace(config, destination, looking);
-  const server = await findServerNeeds(config, looking);
-  const lacks = [...server.lacks, ...(await findLoginLacks(looking))];
+  const place = findPlace(config, destination, preflight);
+  const server = await findServerNeeds(config, preflight);
+  const lacks = [...server.lacks, ...(await findLoginLacks(preflight))];
   return typeof place === "string" ? { lacks: [place, ...lacks] } : { ...server, lacks, place };
 }
 
-async function findServerNeeds(config: ClusterConfig, looking: Looking): Promise<ServerNeeds> {
-  const { environment, sourceFacts: source, signal, settings, user, ids } = looking;
+async function findServerNeeds(config: ClusterConfig, preflight: PreflightOptions): Promise<ServerNeeds> {
+  const { environment, sourceFacts: source, signal, settings, user, ids } = preflight;
   const { env } = environment;
   if (settings.pod === undefined) {
     const product = source?.product ?? (config.product === "auto" ? "unknown" : config.product);
@@ -164,7 +164,7 @@ function findPlace({ name, backups }: ClusterConfig, destination: string, { open
   return { ...place, storage };
 }
 
-async function findLoginLacks({ credentials, environment }: Looking): Promise<readonly string[]> {
+async function findLoginLacks({ credentials, environment }: PreflightOptions): Promise<readonly string[]> {
   const { token, auth } = credentials;
   const advice =
     "set restoreDrill.token or an AppRole in restoreDrill.auth, with the rules of `sealwatch policy drill`";

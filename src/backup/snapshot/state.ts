@@ -25,7 +25,7 @@ const SEAL_CONFIG = "core/seal-config";
 const RECOVERY_CONFIG = "core/recovery-config";
 const ROOT_KEY = "core/hsm/barrier-unseal-keys";
 
-/** Limits what is looked at of one record. The records about the seal are far shorter, even with PGP keys in them. */
+/** Limits how much of one record is inspected. The records about the seal are far shorter, even with PGP keys in them. */
 const MAX_HEAD_BYTES = 256 * 1024;
 
 /**

@@ -1,4 +1,4 @@
-import type { LookAtCluster } from "../../actions/services.ts";
+import type { PollCluster } from "../../actions/services.ts";
 import { openVerifier, peekLastDrills } from "../../app/backup-proofs.ts";
 import { openPlace } from "../../app/backups.ts";
 import type { LastDrill } from "../../backup/last-drill.ts";
@@ -10,7 +10,7 @@ import type { StoreConfig } from "../../config/sections/store.ts";
 import type { Judgement } from "../../diagnosis/judge.ts";
 import { isLed, viewOf } from "../../diagnosis/lead.ts";
 import { isUnsealed } from "../../diagnosis/node-state.ts";
-import { maskForeignNodes } from "../../diagnosis/picture.ts";
+import { maskForeignNodes } from "../../diagnosis/observation.ts";
 import { probeNodes, type NodeProbe } from "../../diagnosis/probe-nodes.ts";
 import type { NativeSample } from "../../diagnosis/reads.ts";
 import type { Collector } from "../../exporter/collector.ts";
@@ -109,7 +109,7 @@ const METRIC_NAMES: readonly string[] = ["core_unsealed", "core_active", ...USAG
 export type ExaminationOptions = {
   readonly config: ClusterConfig;
   readonly cluster: VaultCluster;
-  readonly diagnose: LookAtCluster;
+  readonly diagnose: PollCluster;
   readonly collectors: readonly Collector[];
   /** Names of the actions in use that call Vault. */
   readonly actions: readonly string[];
@@ -142,14 +142,14 @@ const SLOW_MS = 1500;
 export async function examineCluster(options: ExaminationOptions): Promise<Omit<ClusterExam, "backups">> {
   const { config, cluster, collectors, wantsStandbyMetrics, clock } = options;
   const limits = { timeoutMs: CALL_MS, signal: AbortSignal.timeout(TOTAL_MS) };
-  const [looks, first, product] = await Promise.all([
-    Promise.all(cluster.nodes.map(async (node) => await lookAt(node, options, limits))),
+  const [observations, first, product] = await Promise.all([
+    Promise.all(cluster.nodes.map(async (node) => await observeNode(node, options, limits))),
     outcome(cluster.activeNode(limits)),
     cluster.product(limits),
   ]);
   const probes = maskForeignNodes(
     cluster,
-    looks.map(({ probe }) => probe),
+    observations.map(({ probe }) => probe),
   );
   // Not beside the probes: on a slow storage or a busy machine, they would make its requests time out.
   const judgement = await diagnoseAfter(probes, options);
@@ -162,9 +162,9 @@ export async function examineCluster(options: ExaminationOptions): Promise<Omit<
   const known = hasToken(config) && !isSecondary;
   const token = known ? await examineToken(leader, options, limits) : undefined;
   const nodes = await Promise.all(
-    looks.map(async (look, index): Promise<NodeExam> => {
-      const probe = probes[index] ?? look.probe;
-      return { ...look, probe, tokenMetrics: known ? await tokenMetricsOf(probe, limits) : undefined };
+    observations.map(async (observation, index): Promise<NodeExam> => {
+      const probe = probes[index] ?? observation.probe;
+      return { ...observation, probe, tokenMetrics: known ? await tokenMetricsOf(probe, limits) : undefined };
     }),
   );
   const operator = leader === undefined ? undefined : await tryOperator(options, limits);
@@ -195,7 +195,7 @@ async function tryOperator(
   );
 }
 
-async function lookAt(
+async function observeNode(
   node: VaultNode,
   { cluster, clock, timers, onSlow }: ExaminationOptions,
   limits: Limits,

@@ -1,10 +1,10 @@
 import { drawLines, type Formatted, type Line, type Span } from "../../runbook/formatting.ts";
 
 /** With `styled`, bold and code are drawn with ANSI codes. Without it, they keep their stars and backticks. */
-type Look = { readonly indent: string; readonly styled: boolean };
+type TextStyle = { readonly indent: string; readonly styled: boolean };
 
 /** A block of code is never indented, so that people can copy it as it is. */
-export function drawText(text: Formatted, { indent, styled }: Look): readonly string[] {
+export function drawText(text: Formatted, { indent, styled }: TextStyle): readonly string[] {
   return text.flatMap((part) => {
     if (part.kind !== "block") return drawLines(part, (line) => drawLine(line, styled)).map((line) => indent + line);
     const lines = part.text.split("\n");

@@ -52,8 +52,8 @@ export async function followRun(runId: string, options: FollowOptions): Promise<
 type Printed = { readonly keys: Set<string>; stateKeys: readonly string[] };
 
 async function print({ run }: LoadedRun, printed: Printed, { io, runs, details }: FollowOptions): Promise<void> {
-  const looksAround = printed.keys.size === 0 || viewRun(run).state === "waiting";
-  const blocker = looksAround ? await findBlocker(runs, run).catch(() => undefined) : undefined;
+  const shouldFindBlocker = printed.keys.size === 0 || viewRun(run).state === "waiting";
+  const blocker = shouldFindBlocker ? await findBlocker(runs, run).catch(() => undefined) : undefined;
   const rendered = renderRun(run, printed.keys, io.styled, { details, blocker });
   const stateKeys = rendered.filter(({ isState }) => isState).map(({ key }) => key);
   // A state that another has replaced is printed again when it returns.

@@ -32,7 +32,7 @@ const MARKS: Readonly<Record<Tone, string>> = {
 const SHORT_HASH = 12;
 
 /** With `details`, every step is printed, and the help for the current one. */
-type Look = Pick<Surroundings, "blocker"> & { readonly details?: boolean | undefined };
+type RenderOptions = Pick<Surroundings, "blocker"> & { readonly details?: boolean | undefined };
 
 /** `isState`: the lines describe the current state, not a past event. */
 type RenderedLine = RunLine & { readonly isState?: true };
@@ -42,7 +42,7 @@ export function renderRun(
   run: OpenRun | FinishedRun,
   printed: ReadonlySet<string> = new Set(),
   styled = false,
-  { details = false, blocker }: Look = {},
+  { details = false, blocker }: RenderOptions = {},
 ): readonly RenderedLine[] {
   const draw: Draw = (text, step, indent = "") => drawText(formatRunText(run, text, step), { indent, styled });
   const noteLines = (note: Note) => drawText(formatForeign(noteText(note)), { indent: "    ", styled });

@@ -24,7 +24,8 @@ export type Draft = { readonly runbook: string; readonly test: string; readonly 
 
 /** Writes a runbook, and a test that takes every branch of it. */
 export function draftOf({ id, title, alert, task }: Answers): Draft {
-  const body = task.kind === "look" ? LOOK : task.kind === "manual" ? manualBody(task.work) : actionBody(task);
+  const body =
+    task.kind === "look" ? READ_ONLY_BODY : task.kind === "manual" ? manualBody(task.work) : actionBody(task);
   const { inputs = {}, rollback, cluster } = task.kind === "action" ? task.starter : {};
   const clusterName = task.kind === "action" ? clusterNameOf(task) : "prod";
   const own = Object.entries(inputs);
@@ -100,7 +101,7 @@ const NO_LEADER_TEST = `
       outcome: stopped
       says: [No leader. Repair that first]`;
 
-const LOOK: Body = {
+const READ_ONLY_BODY: Body = {
   names: ["leader", "problems"],
   steps: `${NO_LEADER}
   - id: voters

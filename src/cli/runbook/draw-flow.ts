@@ -6,27 +6,31 @@ import { flatten, isFolded, type Flow, type FlowStep, type FlowText } from "../.
 import { drawLine, drawText } from "../run/draw-text.ts";
 
 /** `full` adds every text, and the steps of long includes. `styled` allows ANSI codes. */
-export type Look = { readonly full: boolean; readonly styled: boolean };
+export type RenderOptions = { readonly full: boolean; readonly styled: boolean };
 
 /** Draws a runbook's flow as lines for the terminal. */
-export function drawFlow(runbook: Runbook, flow: Flow, look: Look): readonly string[] {
+export function drawFlow(runbook: Runbook, flow: Flow, options: RenderOptions): readonly string[] {
   const { id, title, alerts, inputs } = runbook;
   const section = (heading: string, lines: readonly string[]): readonly string[] =>
-    lines.length === 0 ? [] : ["", bold(heading, look), ...lines];
-  const sentences = (lines: readonly string[]): readonly string[] => lines.flatMap((line) => prose(line, "  ", look));
+    lines.length === 0 ? [] : ["", bold(heading, options), ...lines];
+  const sentences = (lines: readonly string[]): readonly string[] =>
+    lines.flatMap((line) => prose(line, "  ", options));
   const header = (heading: string, text: string | undefined): readonly string[] =>
-    section(heading, look.full && text !== undefined ? prose(text, "  ", look) : []);
+    section(heading, options.full && text !== undefined ? prose(text, "  ", options) : []);
   return [
-    `${bold(title, look)} (${id})`,
-    ...(alerts.length === 0 ? [] : prose(`Answers ${alerts.join(", ")}.`, "", look)),
-    ...prose(flow.summary.join(" "), "", look),
+    `${bold(title, options)} (${id})`,
+    ...(alerts.length === 0 ? [] : prose(`Answers ${alerts.join(", ")}.`, "", options)),
+    ...prose(flow.summary.join(" "), "", options),
     ...header("What it means", runbook.meaning),
     ...header("Impact", runbook.impact),
     ...section("Inputs", sentences(Object.entries(inputs).map(([name, input]) => describeInput(name, input)))),
-    ...section("Steps", drawSteps(flow.steps, "  ", look)),
+    ...section("Steps", drawSteps(flow.steps, "  ", options)),
     ...section("Names in the conditions", sentences(flow.names.map(({ name, means }) => `- \`${name}\`: ${means}`))),
     ...section("How it ends", sentences(flow.ends)),
-    ...section("If a person aborts", [...sentences([flow.onAbort.says]), ...drawSteps(flow.onAbort.steps, "  ", look)]),
+    ...section("If a person aborts", [
+      ...sentences([flow.onAbort.says]),
+      ...drawSteps(flow.onAbort.steps, "  ", options),
+    ]),
     ...header("Done when", runbook.verify),
     ...header("Escalate", runbook.escalate),
     ...header("How to go back", runbook.rollback),
@@ -41,27 +45,27 @@ function describeInput(name: string, input: Input): string {
   return `\`${name}\`${about.length === 0 ? "" : ` (${about.join("; ")})`}${input.description === undefined ? "" : `: ${input.description}`}`;
 }
 
-function drawSteps(steps: readonly FlowStep[], indent: string, look: Look): readonly string[] {
+function drawSteps(steps: readonly FlowStep[], indent: string, options: RenderOptions): readonly string[] {
   const width = Math.max(0, ...steps.map(({ number }) => number.length)) + 2;
   const inside = indent + " ".repeat(width);
   return steps.flatMap((step, index) => {
     const { number, path, title, texts, meanings } = step;
-    const folded = !look.full && isFolded(step);
+    const folded = !options.full && isFolded(step);
     // A gate is never folded away.
     const inner = folded ? flatten(step.steps).filter(({ gate }) => gate !== undefined) : step.steps;
-    const sentences = [...sentencesAbout(step, look), ...(folded ? [describeFolded(step, inner)] : [])];
+    const sentences = [...sentencesAbout(step, options), ...(folded ? [describeFolded(step, inner)] : [])];
     return [
-      ...(index > 0 && look.full ? [""] : []),
-      `${indent}${number.padEnd(width)}${bold(title, look)}${look.full ? ` (${path})` : ""}`,
-      ...sentences.flatMap((sentence) => wrap(drawLine(formatLine(sentence), look.styled), inside, `${inside}  `)),
-      ...(look.full ? prose(meanings.join("\n"), inside, look) : []),
-      ...(look.full ? texts.flatMap((text) => drawFlowText(text, inside, look)) : []),
-      ...drawSteps(inner, inside, look),
+      ...(index > 0 && options.full ? [""] : []),
+      `${indent}${number.padEnd(width)}${bold(title, options)}${options.full ? ` (${path})` : ""}`,
+      ...sentences.flatMap((sentence) => wrap(drawLine(formatLine(sentence), options.styled), inside, `${inside}  `)),
+      ...(options.full ? prose(meanings.join("\n"), inside, options) : []),
+      ...(options.full ? texts.flatMap((text) => drawFlowText(text, inside, options)) : []),
+      ...drawSteps(inner, inside, options),
     ];
   });
 }
 
-function sentencesAbout({ kind, onlyIf, does, call, gate, end }: FlowStep, { full }: Look): readonly string[] {
+function sentencesAbout({ kind, onlyIf, does, call, gate, end }: FlowStep, { full }: RenderOptions): readonly string[] {
   return [
     ...(onlyIf === undefined ? [] : [`Only if ${onlyIf}.`]),
     ...does,
@@ -76,22 +80,26 @@ function describeFolded({ steps }: FlowStep, shown: readonly FlowStep[]): string
   return `Its steps are ${steps[0]?.number} to ${steps.at(-1)?.number}; --full shows them. ${others}`;
 }
 
-function drawFlowText({ label, isCommand, parts }: FlowText, indent: string, look: Look): readonly string[] {
+function drawFlowText(
+  { label, isCommand, parts }: FlowText,
+  indent: string,
+  options: RenderOptions,
+): readonly string[] {
   const lines = parts.flatMap(({ when, text }) => {
     const bar = `${indent}│ ${when === undefined ? "" : "  "}`;
     return [
-      ...(when === undefined ? [] : prose(`${when}:`, `${indent}│ `, look)),
+      ...(when === undefined ? [] : prose(`${when}:`, `${indent}│ `, options)),
       ...(isCommand
         ? cleanText(text)
             .split("\n")
             .map((line, index) => `${bar}${index === 0 ? "$" : ">"} ${line}`)
-        : prose(text, bar, look)),
+        : prose(text, bar, options)),
     ];
   });
-  return [...prose(`${label}:`, indent, look), ...lines];
+  return [...prose(`${label}:`, indent, options), ...lines];
 }
 
-function prose(text: string, indent: string, { styled }: Look): readonly string[] {
+function prose(text: string, indent: string, { styled }: RenderOptions): readonly string[] {
   return formatWritten(text).flatMap((part) => {
     const lines = drawText([part], { indent: "", styled });
     if (part.kind === "block") return lines.map((line) => indent + line);
@@ -99,7 +107,7 @@ function prose(text: string, indent: string, { styled }: Look): readonly string[
   });
 }
 
-function bold(text: string, { styled }: Look): string {
+function bold(text: string, { styled }: RenderOptions): string {
   const spans = formatLine(text);
   return drawLine(styled ? [{ kind: "bold", spans }] : spans, styled);
 }

@@ -89,7 +89,7 @@ type Reading = {
 
 async function read(context: SearchContext, { flags, search, progress, values }: Reading): Promise<SearchResult> {
   const { stdin, signal } = context;
-  const filter = { ...search.filter, values: values?.lookedFor };
+  const filter = { ...search.filter, values: values?.searchTerms };
   const found = await searchLogs({
     logs: flags.file.map((file) => async () => await openLog(file, { stdin, signal })),
     filter,

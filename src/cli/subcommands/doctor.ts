@@ -49,7 +49,7 @@ export async function doctor(io: Io, settings: Settings, options: DoctorOptions)
   const { ask } = createKeyServices({ clusters: wanted }, { env });
   const keys = new Map(wanted.map(({ name }) => [name, ask(name, new AbortController())]));
   const keysOf = async (name: string): Promise<readonly KeyReport[]> => (await keys.get(name)) ?? [];
-  const { identityMemory, look } = createTerminalDiagnosis({ ...settings.config, clusters: wanted }, env, keysOf);
+  const { identityMemory, poll } = createTerminalDiagnosis({ ...settings.config, clusters: wanted }, env, keysOf);
   const clusters = openClusters(wanted, {
     env,
     identityMemory,
@@ -68,7 +68,7 @@ export async function doctor(io: Io, settings: Settings, options: DoctorOptions)
       const opened = clusters.byName.get(config.name);
       return opened === undefined
         ? []
-        : await judgeCluster(io, settings, { config, cluster: opened, diagnose: look, keys: keysOf(config.name) }, env);
+        : await judgeCluster(io, settings, { config, cluster: opened, diagnose: poll, keys: keysOf(config.name) }, env);
     };
     const rows = [
       ...(await Promise.all(wanted.map(judge))).flat(),

@@ -22,7 +22,7 @@ export async function mcp(terminal: RunTerminal): Promise<number> {
   await who();
   const settings = await addRunbooks(io, terminal.settings);
   const { config, runbooks, broken } = settings;
-  const { look } = createTerminalDiagnosis(config, env);
+  const { poll } = createTerminalDiagnosis(config, env);
   const serve = async ({ runs, store, clusters }: Core): Promise<number> => {
     // This process carries runs only once the assistant has started one.
     const begin = onceItWorks(runs.begin);
@@ -40,7 +40,7 @@ export async function mcp(terminal: RunTerminal): Promise<number> {
       summaries: registryFor(config.calls),
       files: { broken: () => broken, isLoaded: () => true },
       clusters: () => [...clusters.values()],
-      look: createClusterReader(async (cluster) => buildStatusView(await look(cluster, { signal })), systemClock),
+      poll: createClusterReader(async (cluster) => buildStatusView(await poll(cluster, { signal })), systemClock),
       alerts: config.alertmanager && (async () => await readFiringAlerts(store, runbooks)),
       metrics: allMetrics,
       publicUrl: config.externalUrl?.replace(/\/+$/u, ""),

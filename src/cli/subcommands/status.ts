@@ -4,7 +4,7 @@ import { createTerminalDiagnosis } from "../../app/diagnose.ts";
 import type { ConfigSettings } from "../../app/load-settings.ts";
 import { systemClock, systemTimers } from "../../app/system.ts";
 import type { FoundProblem, Judgement } from "../../diagnosis/judge.ts";
-import type { Silence } from "../../diagnosis/picture.ts";
+import type { Silence } from "../../diagnosis/observation.ts";
 import {
   problemSentence,
   buildStatusView,
@@ -18,7 +18,7 @@ import { leftOutClusters, whyNoCluster } from "../choose-cluster.ts";
 import { EXIT, table, type Io } from "../io.ts";
 import type { Env } from "../settings.ts";
 
-/** With `watchUntil`, it looks again and again until that signal, and the exit code is that of the last look. */
+/** With `watchUntil`, it polls until that signal, and the exit code is that of the last poll. */
 type StatusOptions = {
   readonly cluster: string | undefined;
   readonly env: Env;
@@ -40,9 +40,9 @@ export async function status(io: Io, settings: ConfigSettings, options: StatusOp
   const isWhole = cluster !== undefined || leftOutClusters(settings).length === 0;
   // A script that polls every minute would create a token each time.
   const logsIn = options.login === true || io.interactive;
-  const last = await withClusters({ ...config, clusters: wanted }, { env, logsIn }, async (look) => {
-    if (watchUntil !== undefined) return await watch(io, look, { json, signal: watchUntil });
-    const judged = await look();
+  const last = await withClusters({ ...config, clusters: wanted }, { env, logsIn }, async (poll) => {
+    if (watchUntil !== undefined) return await watch(io, poll, { json, signal: watchUntil });
+    const judged = await poll();
     for (const line of json ? [JSON.stringify(reportsOf(judged), undefined, 2)] : linesOf(judged, io)) io.out(line);
     return judged;
   });
@@ -54,16 +54,16 @@ type Judged = readonly { readonly judgement: Judgement; readonly view: ClusterSt
 async function withClusters(
   config: ConfigSettings["config"],
   { env, logsIn }: { readonly env: Env; readonly logsIn: boolean },
-  task: (look: () => Promise<Judged>) => Promise<Judged>,
+  task: (poll: () => Promise<Judged>) => Promise<Judged>,
 ): Promise<Judged> {
-  const { identityMemory, look } = createTerminalDiagnosis(config, env);
+  const { identityMemory, poll } = createTerminalDiagnosis(config, env);
   const login = logsIn && { login: loginDependencies(env, silentLogger) };
   const clusters = openClusters(config.clusters, { env, identityMemory, logger: silentLogger, ...login });
   try {
     await clusters.discover();
     const { signal } = new AbortController();
     return await task(async () => {
-      const judgements = await Promise.all(clusters.all.map(async (each) => await look(each, { signal })));
+      const judgements = await Promise.all(clusters.all.map(async (each) => await poll(each, { signal })));
       return judgements.map((judgement) => ({ judgement, view: buildStatusView(judgement) }));
     });
   } finally {
@@ -77,11 +77,11 @@ const CLEAR_SCREEN = "\u001B[H\u001B[2J";
 /** Redraws a terminal after each look. Anything else gets a look only if a node or a problem has changed. */
 async function watch(
   io: Io,
-  look: () => Promise<Judged>,
+  poll: () => Promise<Judged>,
   { json, signal }: { readonly json: boolean; readonly signal: AbortSignal },
 ): Promise<Judged> {
   for (let before = ""; ;) {
-    const judged = await look();
+    const judged = await poll();
     const reports = reportsOf(judged);
     const gist = JSON.stringify(reports, [
       "cluster",
@@ -132,7 +132,7 @@ export type StatusReport = {
   readonly problems: readonly ProblemReport[];
   /** Problems that could not be checked. */
   readonly unknown: readonly { readonly problem: string; readonly why: string }[];
-  /** Problems that were not looked for, because their collector is off. */
+  /** Problems that were not checked, because their collector is off. */
   readonly unchecked: StatusReport["unknown"];
   /** The firing alerts that no problem stands for; null if none is known and no source of alerts could be read. */
   readonly firing: readonly AlertReport[] | null;

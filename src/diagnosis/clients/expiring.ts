@@ -41,7 +41,7 @@ export function doubtOfDates(seen: Seen, kinds: readonly Dependency["kind"][]): 
   return open && (open.unread ?? `${open.subject} has not been read yet`);
 }
 
-/** What a look knows of the things that clients depend on. */
+/** The status, at one poll, of the things that clients depend on. */
 export type ClientSide = {
   /** Every date that was last known, the earliest first. */
   readonly expiries: readonly Expiry[];
@@ -49,7 +49,7 @@ export type ClientSide = {
   readonly unread: string | undefined;
   /** Undefined until the mounts could be listed. */
   readonly dependencies: readonly Dependency[] | undefined;
-  /** Empty if they could not be tried at this look. */
+  /** Empty if they could not be tried at this poll. */
   readonly canaries: readonly CanaryResult[];
 };
 

@@ -25,12 +25,12 @@ const PAUSE_MS = { routine: 150_000, urgent: 10_000 };
 /** No turn earns a longer pause, so it comes from a wrong clock. */
 const LONGEST_PAUSE_MS = 12 * 3_600_000;
 
-const PER_LOOK = { first: 50, fresh: 3 };
+const MAX_PER_POLL = { first: 50, fresh: 3 };
 
-/** A run that watches for a fix looks every few seconds. */
+/** A run that watches for a fix polls every few seconds. */
 const FRESH_EVERY_MS = 2000;
 
-/** What to read at this look, in order. With `isFresh`, urgent reads do not wait for their turn. */
+/** The reads that are due at this poll, in order. With `isFresh`, urgent reads ignore the schedule. */
 export function dueTurns<T extends Turn>(turns: readonly T[], rota: Rota, at: Timestamp, isFresh: boolean): T[] {
   const ageOf = ({ lastAt = at }: T): number => Math.abs(at - lastAt);
   const overdue = turns
@@ -39,9 +39,9 @@ export function dueTurns<T extends Turn>(turns: readonly T[], rota: Rota, at: Ti
   const isOpen = (from: Timestamp): boolean => at >= from || from - at > LONGEST_PAUSE_MS;
   const urgent = overdue
     .filter(({ isUrgent }) => isUrgent)
-    .slice(0, isFresh ? PER_LOOK.fresh : Number(isOpen(rota.urgentAt)));
+    .slice(0, isFresh ? MAX_PER_POLL.fresh : Number(isOpen(rota.urgentAt)));
   const routine = overdue.filter(({ isUrgent }) => !isUrgent).slice(0, Number(isOpen(rota.routineAt)));
-  const first = turns.filter(({ lastAt }) => lastAt === undefined).slice(0, PER_LOOK.first);
+  const first = turns.filter(({ lastAt }) => lastAt === undefined).slice(0, MAX_PER_POLL.first);
   return [...urgent, ...routine, ...first];
 }
 

@@ -15,7 +15,7 @@ export type Auditing = {
   /**
    * - `answered`: promptly.
    * - `slow`: after a second or more.
-   * - `waits`: not within this look, and the outcome is not known yet.
+   * - `waits`: not within this poll, and the outcome is not known yet.
    * - `late`: only after a device timed out, as HashiCorp's Vault does when another device works.
    * - `never`: not within 45 s, as with OpenBao.
    * - `refused`: no device could write the request.
@@ -47,7 +47,7 @@ export const auditing = defineFact<Auditing>({
     const reading = slowly("audited read", async (call) => await readAudited(cluster.node(leader), clock, call));
     if (reading !== undefined && "value" in reading) return toAuditing(reading.value);
     // A terminal command exits before its slow read ends, so it uses the result of the server's.
-    const isRecent = before?.value.leader === leader && reads.look.at - before.at < RECENT_MS;
+    const isRecent = before?.value.leader === leader && reads.observation.at - before.at < RECENT_MS;
     return isRecent && before.value.answer !== "answered" ? before.value : { leader, answer: "waits" };
   },
 });
@@ -111,7 +111,7 @@ export type AuditDevices = {
   readonly lost: Surge | undefined;
   /** It has devices, and no metric of auditing at all, although it audits our own requests. */
   readonly isFiltered?: boolean;
-  /** There was no earlier look to compare with. */
+  /** There was no earlier poll to compare with. */
   readonly isFirst?: boolean;
 };
 
@@ -120,7 +120,7 @@ const FAILURES = "audit_sink_failure";
 /** More requests than are in flight at once in a quiet cluster, and fewer than three scrapes make. */
 const MANY_REQUESTS = 10;
 
-/** Every look is itself audited, so a device that still fails shows up again at the next look. */
+/** Every poll is itself audited, so a device that still fails shows up again at the next poll. */
 const SAME_LOSS_MS = 90_000;
 
 /** What each audit device writes, by the leader's own counters. */
@@ -135,7 +135,7 @@ export const auditDevices = defineFact<AuditDevices>({
     const { name: leader } = await reads.active();
     const [listed, samples] = await Promise.all([listDevices(reads, before), readCounters(reads)]);
     const isFiltered = listed.length > 0 && samples.every(({ name }) => !name.startsWith("audit_"));
-    return { ...followDevices({ leader, listed, samples, at: reads.look.at }, before?.value), isFiltered };
+    return { ...followDevices({ leader, listed, samples, at: reads.observation.at }, before?.value), isFiltered };
   },
   isFirst: ({ isFirst = false, devices, failures = 0 }) => {
     const written = devices.map((device) => device.written ?? 0);
@@ -170,7 +170,7 @@ type Counted = {
 };
 
 /**
- * Compares each device's counter with the previous look. All devices write the same requests, so one whose counter
+ * Compares each device's counter with the previous poll. All devices write the same requests, so one whose counter
  * stands still while others grow is not writing.
  */
 export function followDevices({ leader, listed, samples, at }: Counted, before?: AuditDevices): AuditDevices {

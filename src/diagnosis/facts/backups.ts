@@ -32,11 +32,11 @@ const MAX_LISTING_AGE_MS = 3_600_000;
 export const backups = defineFact<readonly BackupPlace[]>({
   policy: [],
   ages: true,
-  read: async ({ cluster, look, backups: watches }, before) => {
+  read: async ({ cluster, observation, backups: watches }, before) => {
     const places = watches?.().map(placeOf);
     const isListed = places?.length === 0 || places?.some(({ found }) => found !== undefined) === true;
     if (places !== undefined && isListed) return places;
-    if (before !== undefined && Math.abs(look.at - before.at) < MAX_LISTING_AGE_MS)
+    if (before !== undefined && Math.abs(observation.at - before.at) < MAX_LISTING_AGE_MS)
       return await Promise.resolve(before.value);
     const why =
       places === undefined

@@ -36,12 +36,12 @@ export const canaries = defineFact<readonly CanaryResult[]>({
 });
 
 async function tryIfDue(reads: FactReads, canary: ClientCanary, last: CanaryResult | undefined): Promise<CanaryResult> {
-  const { clock, look, isFresh } = reads;
+  const { clock, observation, isFresh } = reads;
   const failures = last?.failures ?? 0;
   const everyMs = failures === 1 || (failures > 1 && isFresh === true) ? SOON_MS : canary.intervalMs;
-  if (last !== undefined && cacheAge(last.at, look.at) < everyMs * (1 - JITTER)) return last;
+  if (last !== undefined && cacheAge(last.at, observation.at) < everyMs * (1 - JITTER)) return last;
   if (canary.ask === undefined) {
-    if (last !== undefined && cacheAge(last.at, look.at) < 2 * canary.intervalMs) return last;
+    if (last !== undefined && cacheAge(last.at, observation.at) < 2 * canary.intervalMs) return last;
     throw refusal(`cannot try the canary ${canary.name}: this command does not log in; add --login`);
   }
   const { signal, timeoutMs } = callBudget(reads, SHARE);
@@ -50,7 +50,7 @@ async function tryIfDue(reads: FactReads, canary: ClientCanary, last: CanaryResu
     timeoutMs,
     signal: AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]),
   });
-  const tried = { name: canary.name, path, at: look.at, tookMs: clock.now() - begunAt };
+  const tried = { name: canary.name, path, at: observation.at, tookMs: clock.now() - begunAt };
   return error === undefined
     ? { ...tried, failures: 0 }
     : { ...tried, failure: toFailure(error).message, failures: failures + 1 };

@@ -42,9 +42,9 @@ export const ceremonies = defineFact<readonly OpenCeremony[]>({
   read: async (reads) => {
     const active = await reads.active();
     const budget = callBudget(reads, SHARE);
-    const { version = "" } = viewOf(reads.look.nodes, active.name)?.status ?? {};
+    const { version = "" } = viewOf(reads.observation.nodes, active.name)?.status ?? {};
     const product = await reads.cluster.product(budget);
-    const server = { product, version, hasRecoveryKeys: hasRecoveryKeys(reads.look, active.name) };
+    const server = { product, version, hasRecoveryKeys: hasRecoveryKeys(reads.observation, active.name) };
     const all = await Promise.all(
       ceremoniesOf(server).map(async (name) => ({ name, ...(await readCeremony(active, name, server, budget)) })),
     );

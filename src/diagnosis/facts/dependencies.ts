@@ -37,7 +37,7 @@ export type Dependencies = {
   readonly rota: Rota;
   /** When the mounts were listed, and `signal` at that time. */
   readonly listed: { readonly at: Timestamp; readonly signal: string };
-  /** The leader and its number of mounts at the last look. */
+  /** The leader and its number of mounts at the last poll. */
   readonly signal: string;
 };
 
@@ -56,7 +56,7 @@ export const dependencies = defineFact<Dependencies>({
     const node = await reads.active();
     const call = callBudget(reads, SHARE);
     const endsAt = reads.clock.now() + call.timeoutMs;
-    // In parallel, so that metrics which hang do not delay the reads. A change is acted on at the next look.
+    // In parallel, so that metrics which hang do not delay the reads. A change is acted on at the next poll.
     const signalling = signalOf(reads, node.name, before?.value.signal);
     const last = before?.value ?? (await listFirst(reads, node, call, signalling));
     const known = { ...last, all: withTokens(reads, last.all) };
@@ -66,16 +66,16 @@ export const dependencies = defineFact<Dependencies>({
 });
 
 /** A new leader loads every plugin anew. */
-async function signalOf({ native, look }: FactReads, leader: string, before = ""): Promise<string> {
+async function signalOf({ native, observation }: FactReads, leader: string, before = ""): Promise<string> {
   const counts = await native().then(
     (samples) => samples.filter(({ name }) => name === MOUNT_COUNT).reduce((sum, { value }) => sum + value, 0),
     () => before.split(" ")[0],
   );
-  return `${counts} ${viewOf(look.nodes, leader)?.status?.leader?.activeTime ?? leader}`;
+  return `${counts} ${viewOf(observation.nodes, leader)?.status?.leader?.activeTime ?? leader}`;
 }
 
 async function listFirst(reads: FactReads, node: Reader, call: CallOptions, signalling: Promise<string>) {
-  const { at } = reads.look;
+  const { at } = reads.observation;
   const all = await listMounts({ node, call }, undefined, at);
   const signal = await signalling;
   return { all, rota: NEW_ROTA, listed: { at, signal }, signal };
@@ -116,25 +116,25 @@ async function takeTurns(
   asking: Asking,
   endsAt: Timestamp,
 ): Promise<Dependencies> {
-  const { clock, look, isFresh = false } = reads;
+  const { clock, observation, isFresh = false } = reads;
   const hasChanged = known.signal !== known.listed.signal;
   const listing = { lastAt: known.listed.at, everyMs: hasChanged ? 1 : EVERY_MS.usual, isUrgent: hasChanged };
   const turns = [listing, ...known.all.map((of) => ({ ...turnOf(reads, of), of }))];
   const lastStart = endsAt - (asking.call.timeoutMs ?? 0) / 2;
   let now = known;
-  for (const turn of dueTurns<Turn & { readonly of?: Dependency }>(turns, known.rota, look.at, isFresh)) {
+  for (const turn of dueTurns<Turn & { readonly of?: Dependency }>(turns, known.rota, observation.at, isFresh)) {
     if (clock.now() > lastStart) break;
     const { node, requests } = metered(asking.node, () => endsAt - clock.now());
     const read = turn.of && (await readOne(reads, turn.of, { ...asking, node }));
     if (read === undefined) now = await listAgain(reads, now, { ...asking, node });
     else now = { ...now, all: now.all.map((each) => (each === turn.of ? read : each)) };
-    now = { ...now, rota: payFor(now.rota, turn, requests(), look.at) };
+    now = { ...now, rota: payFor(now.rota, turn, requests(), observation.at) };
   }
   return now;
 }
 
 async function listAgain(reads: FactReads, known: Dependencies, asking: Asking): Promise<Dependencies> {
-  const { at } = reads.look;
+  const { at } = reads.observation;
   const tokens = known.all.filter(({ kind }) => kind === "token");
   const all = [...tokens, ...(await listMounts(asking, known.all, at))];
   return { ...known, all, listed: { at, signal: known.signal } };
@@ -154,10 +154,13 @@ function turnOf(reads: FactReads, dependency: Dependency): Turn {
 }
 
 /** A date is read again before it counts as nearer: it may have been renewed since. */
-function concernOf({ look, thresholds }: FactReads, found: Dependency["found"]): "urgent" | "warned" | "none" {
+function concernOf({ observation, thresholds }: FactReads, found: Dependency["found"]): "urgent" | "warned" | "none" {
   if (found === undefined) return "none";
   const days = thresholds?.clientExpiryDays ?? ALERT_THRESHOLDS.clientExpiryDays;
-  const stages = (found.expiries ?? []).map((each) => [stageOf(each, look.at, days), stageOf(each, found.at, days)]);
+  const stages = (found.expiries ?? []).map((each) => [
+    stageOf(each, observation.at, days),
+    stageOf(each, found.at, days),
+  ]);
   if (found.faults === 1 || stages.some(([now, then]) => now === "imminent" || now !== then)) return "urgent";
   return stages.some(([now]) => now === "soon") ? "warned" : "none";
 }
@@ -172,7 +175,7 @@ function isSuspect({ foundBefore = {} }: FactReads, { kind, subject, triedAt = 0
 }
 
 async function readOne(reads: FactReads, dependency: Dependency, asking: Asking): Promise<Dependency> {
-  const { at } = reads.look;
+  const { at } = reads.observation;
   try {
     const found = await find(reads, dependency, asking);
     const changedAt = dependency.unread === undefined ? dependency.changedAt : undefined;
@@ -184,7 +187,7 @@ async function readOne(reads: FactReads, dependency: Dependency, asking: Asking)
 }
 
 async function find(
-  { cluster, look }: FactReads,
+  { cluster, observation }: FactReads,
   { kind, subject, found }: Dependency,
   asking: Asking,
 ): Promise<Found> {
@@ -195,7 +198,7 @@ async function find(
   }
   const token = cluster.clients?.tokens.find(({ name }) => name === subject);
   const expiries: readonly Expiry[] =
-    token === undefined ? [] : await readTokenExpiry({ ...asking, token, now: look.at }, found?.expiries);
+    token === undefined ? [] : await readTokenExpiry({ ...asking, token, now: observation.at }, found?.expiries);
   return { expiries };
 }
 

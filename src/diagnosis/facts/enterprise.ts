@@ -10,7 +10,7 @@ import { hasRecoveryKeys } from "./seal.ts";
 const SHARE = 0.4;
 
 /** What only Vault Enterprise has does not apply then. False if no node answers. */
-function isOtherEdition({ look: { nodes } }: FactReads): boolean {
+function isOtherEdition({ observation: { nodes } }: FactReads): boolean {
   const answers = nodes.flatMap(({ kin, status }) => (kin === "stranger" ? [] : (status?.health ?? [])));
   return answers.length > 0 && answers.every(({ enterprise }) => !enterprise);
 }
@@ -90,7 +90,7 @@ export const failingSeals = defineFact<readonly string[]>({
   read: async (reads) => {
     if (isOtherEdition(reads)) return [];
     const active = await reads.active();
-    if (!hasRecoveryKeys(reads.look, active.name)) return [];
+    if (!hasRecoveryKeys(reads.observation, active.name)) return [];
     try {
       const { backends } = await active.read(sealBackendStatus, callBudget(reads, SHARE));
       const failing = backends.filter(({ healthy }) => !healthy).map(({ name }) => name);

@@ -3,7 +3,7 @@ import { forwardedCall } from "../../vault/endpoints/health.ts";
 import { callBudget } from "../call-budget.ts";
 import { defineFact, type FactReads } from "../fact.ts";
 import { isResponsive } from "../heartbeats.ts";
-import type { NodeView } from "../picture.ts";
+import type { NodeView } from "../observation.ts";
 import { LAST_CONTACT_MS, members } from "./members.ts";
 
 const SHARE = 0.15;
@@ -17,7 +17,7 @@ const NOT_FORWARDED: ReadonlySet<string> = new Set(["standby", "no-leader", "tim
 export const notForwarding = defineFact<readonly string[]>({
   policy: members.policy,
   read: async (reads) => {
-    const { lead, nodes, entry } = reads.look;
+    const { lead, nodes, entry } = reads.observation;
     if (lead.by !== "itself" || entry?.hidesNodes === true) return [];
     const standbys = nodes.filter(isOurStandby);
     const allReportConnection = standbys.every(({ status }) => status?.health?.haConnectionHealthy !== undefined);

@@ -3,8 +3,8 @@ import type { Survey } from "../../vault/one-address/survey.ts";
 import { callBudget } from "../call-budget.ts";
 import { defineFact } from "../fact.ts";
 import type { FactReads } from "../fact.ts";
-import { storageOf, viewNode } from "../picture.ts";
-import type { NodeView } from "../picture.ts";
+import { storageOf, viewNode } from "../observation.ts";
+import type { NodeView } from "../observation.ts";
 import { toMembers } from "./members.ts";
 import type { Member } from "./members.ts";
 
@@ -21,7 +21,7 @@ const SHARE = 0.3;
 export const layout = defineFact<Layout>({
   policy: [],
   read: async (reads, before) => {
-    const { nodes, lead } = reads.look;
+    const { nodes, lead } = reads.observation;
     const storage = storageOf(nodes) ?? before?.value.storage;
     const known = { storage, survey: reads.cluster.oneAddress?.survey() };
     if (lead.by === "itself" || storage !== "raft") return known;

@@ -3,7 +3,7 @@ import type { HostInfo } from "../../vault/endpoints/server.ts";
 import { callBudget } from "../call-budget.ts";
 import { defineFact } from "../fact.ts";
 import { readHosts } from "../hosts.ts";
-import { maskForeignNodes } from "../picture.ts";
+import { maskForeignNodes } from "../observation.ts";
 import type { NodeProbe } from "../probe-nodes.ts";
 import type { Reads } from "../reads.ts";
 

@@ -8,7 +8,7 @@ import { callBudget } from "../call-budget.ts";
 import { defineFact, type FactReads } from "../fact.ts";
 import { viewOf } from "../lead.ts";
 import { FOLLOWER_LAG } from "../limits.ts";
-import type { NodeView } from "../picture.ts";
+import type { NodeView } from "../observation.ts";
 import type { NodeProgress } from "./progress.ts";
 
 /** A server in raft's configuration, alive or dead, as the leader lists it. */
@@ -36,7 +36,7 @@ export const members = defineFact<readonly Member[]>({
     try {
       return await readMembers(active, reads);
     } catch (error) {
-      const storage = viewOf(reads.look.nodes, active.name)?.status?.seal?.storageType ?? "raft";
+      const storage = viewOf(reads.observation.nodes, active.name)?.status?.seal?.storageType ?? "raft";
       if (toFailure(error).reason === "not-found" && storage !== "raft" && storage !== "") return [];
       throw error;
     }
@@ -96,7 +96,7 @@ export const LAST_CONTACT_MS = 10_000;
 /** Longest silence of a live standby, with room to spare: it reports every 5 s, and autopilot checks every 10 s. */
 const UNHEARD_MS = 30_000;
 
-/** A standby applies a write a moment after the leader, and two looks may both fall into that moment. */
+/** A standby applies a write a moment after the leader, and two polls may both fall into that moment. */
 const STALLED_MS = 5000;
 
 export function autopilotReport({ servers, leader: leaderId }: AutopilotState, id: string): AutopilotReport {
@@ -163,14 +163,14 @@ type Addresses = {
 /** An address only changes with a restart, so it is cached for this long while it matches raft's configuration. */
 const ASK_AGAIN_MS = 600_000;
 
-/** The leader only lists nodes that it hears from, so addresses from earlier looks are kept. */
+/** The leader only lists nodes that it hears from, so addresses from earlier polls are kept. */
 export const addresses = defineFact<Addresses>({
   policy: [
     { path: "sys/ha-status", capabilities: ["read"] },
     { path: "sys/storage/raft/configuration", capabilities: ["read"] },
   ],
   read: async (reads, before) => {
-    const { nodes, at } = reads.look;
+    const { nodes, at } = reads.observation;
     const active = await reads.active();
     const { servers } = await active.raftConfiguration(callBudget(reads, SHARE));
     const last = before?.value;

@@ -68,10 +68,10 @@ type MissingMetrics = {
 export const missingMetrics = defineFact<MissingMetrics>({
   policy: [{ path: "sys/metrics", capabilities: ["read"] }],
   native: ["core_check_token_count", "token_lookup_count", "expire_register_count", "expire_register_auth_count"],
-  read: async ({ active, native, look }, before) => {
+  read: async ({ active, native, observation }, before) => {
     const [{ name }, samples] = await Promise.all([active(), native()]);
     const startedAt = samples.find((sample) => sample.name === "start_time_seconds")?.value;
-    const tenure = `${name} ${startedAt ?? viewOf(look.nodes, name)?.status?.leader?.activeTime ?? ""}`;
+    const tenure = `${name} ${startedAt ?? viewOf(observation.nodes, name)?.status?.leader?.activeTime ?? ""}`;
     const last = before?.value.tenure === tenure ? before.value : undefined;
     // Each mount adds several samples, which few patterns need.
     const others = samples.filter((sample) => !sample.name.startsWith("route_"));

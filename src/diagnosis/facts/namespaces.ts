@@ -29,8 +29,8 @@ export type Namespaces = {
 };
 
 const SHARE = 0.25;
-/** Limits the requests of one look, for namespaces that are new, that were sealed, and that were unsealed. */
-const PER_LOOK = { new: 200, sealed: 20, unsealed: 5 };
+/** Limits the requests of one poll, for namespaces that are new, that were sealed, and that were unsealed. */
+const MAX_PER_POLL = { new: 200, sealed: 20, unsealed: 5 };
 /** Lists are audited, so the known namespaces take turns at one this often, which finds new ones. */
 const LIST_EVERY_MS = 60_000;
 const SEALS = ["namespace_seal_namespace_count", "namespace_unseal_namespace_count"];
@@ -43,7 +43,7 @@ export const namespaces = defineFact<Namespaces>({
     if ((await product.read(reads, undefined)) === "vault") return { tenure: "", all: [] };
     if (before !== undefined && isStillWithout(before.value, reads)) return before.value;
     const { name } = await reads.active();
-    const tenure = `${name} ${viewOf(reads.look.nodes, name)?.status?.leader?.activeTime ?? ""}`;
+    const tenure = `${name} ${viewOf(reads.observation.nodes, name)?.status?.leader?.activeTime ?? ""}`;
     const last = before?.value;
     const seals = (await countSeals(reads)) ?? last?.seals;
     const known = recall(last, { tenure, seals }, namespacePath(reads.cluster.namespace));
@@ -58,9 +58,9 @@ function hasNone({ all }: Namespaces): boolean {
   return all.every(({ path }) => path === "");
 }
 
-function isStillWithout(before: Namespaces, { look }: FactReads): boolean {
-  const age = cacheAge(before.all[0]?.askedAt ?? 0, look.at);
-  return hasNone(before) && (age < LIST_EVERY_MS || leaderOf(look.lead) === undefined);
+function isStillWithout(before: Namespaces, { observation }: FactReads): boolean {
+  const age = cacheAge(before.all[0]?.askedAt ?? 0, observation.at);
+  return hasNone(before) && (age < LIST_EVERY_MS || leaderOf(observation.lead) === undefined);
 }
 
 async function countSeals({ native }: FactReads): Promise<string | undefined> {
@@ -80,22 +80,22 @@ function recall(
 }
 
 async function refresh(reads: FactReads, before: readonly Namespace[]): Promise<readonly Namespace[]> {
-  const { clock, look } = reads;
+  const { clock, observation } = reads;
   const known = new Map(before.map((each) => [each.path, each]));
-  const turn = nextToList(before, look.at);
+  const turn = nextToList(before, observation.at);
   const due = [...new Set([...turn, ...dueOf(before)])];
   const endsAt = clock.now() + callBudget(reads, SHARE).timeoutMs;
-  for (let asked = 0; asked < PER_LOOK.new && clock.now() <= endsAt; asked++) {
+  for (let asked = 0; asked < MAX_PER_POLL.new && clock.now() <= endsAt; asked++) {
     const path = due.shift();
     if (path === undefined) break;
     const last = known.get(path);
     if (last === undefined) continue;
     if (!turn.includes(path) && (await isStillOpen(reads, last))) {
-      known.set(path, { ...last, askedAt: look.at });
+      known.set(path, { ...last, askedAt: observation.at });
       continue;
     }
     const { isSealed, children } = await ask(reads, path);
-    known.set(path, { path, isSealed, askedAt: look.at, listedAt: look.at });
+    known.set(path, { path, isSealed, askedAt: observation.at, listedAt: observation.at });
     forgetOthers(known, path, new Set(children));
     for (const child of children.filter((each) => !known.has(each))) {
       known.set(child, { path: child });
@@ -118,7 +118,7 @@ async function isStillOpen(reads: FactReads, { path, isSealed, askedAt }: Namesp
   return path === "" || (await isUnsealedNamespace(await reads.active(), path, callBudget(reads, SHARE)));
 }
 
-/** Known namespaces take turns, so a thousand of them cost no more per look than five. */
+/** Known namespaces are checked round robin, so a thousand of them cost no more per poll than five. */
 function dueOf(all: readonly Namespace[]): string[] {
   const oldestFirst = all.toSorted((left, right) => (left.askedAt ?? 0) - (right.askedAt ?? 0));
   const groups = Object.groupBy(oldestFirst, ({ askedAt, isSealed }) => {
@@ -126,7 +126,7 @@ function dueOf(all: readonly Namespace[]): string[] {
     return isSealed === true ? "sealed" : "unsealed";
   });
   return (["new", "sealed", "unsealed"] as const).flatMap((kind) =>
-    (groups[kind] ?? []).slice(0, PER_LOOK[kind]).map(({ path }) => path),
+    (groups[kind] ?? []).slice(0, MAX_PER_POLL[kind]).map(({ path }) => path),
   );
 }
 

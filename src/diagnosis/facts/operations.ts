@@ -3,7 +3,7 @@ import { toFailure } from "../../lib/failure.ts";
 import { leadsSince } from "../../lib/leadership.ts";
 import { defineFact, type FactReads } from "../fact.ts";
 import { viewOf } from "../lead.ts";
-import type { NodeView } from "../picture.ts";
+import type { NodeView } from "../observation.ts";
 import type { RecordedRun } from "../recorded-run.ts";
 
 const Operation = z.object({ run: z.string(), by: z.string(), at: z.number() });
@@ -28,13 +28,13 @@ export const Operations = z.object({
   upgrade: Operation.optional(),
   /** Runs that had ended by then are accounted for. */
   readAt: z.number(),
-  /** Why the runs could not be read at this look. */
+  /** Why the runs could not be read at this poll. */
   unread: z.string().optional(),
 });
 
 export type Operations = z.infer<typeof Operations>;
 
-type Look = FactReads["look"];
+type ObservationWithLeader = FactReads["observation"];
 
 const NONE: Operations = { seals: [], lifted: [], readAt: 0 };
 const SEALING: ReadonlySet<string> = new Set(["vault.seal-cluster", "vault.seal-node", "kubernetes.scale-to-zero"]);
@@ -47,20 +47,24 @@ const OVERLAP_MS = 600_000;
 /** What people did to the cluster through sealwatch, as far as it still matters. */
 export const operations = defineFact<Operations>({
   policy: [],
-  read: async ({ look, runs }, before) => {
+  read: async ({ observation, runs }, before) => {
     const last = before?.value ?? NONE;
-    const since = isAllOpen(look) ? look.at : Math.min(last.readAt, look.at);
+    const since = isAllOpen(observation) ? observation.at : Math.min(last.readAt, observation.at);
     try {
-      return followOperations(look, (await runs?.(since - OVERLAP_MS)) ?? [], last);
+      return followOperations(observation, (await runs?.(since - OVERLAP_MS)) ?? [], last);
     } catch (error) {
-      const ended = last.seals.filter((seal) => isUnsealedAgain(seal, look, true));
+      const ended = last.seals.filter((seal) => isUnsealedAgain(seal, observation, true));
       const seals = last.seals.filter((seal) => !ended.includes(seal));
       return { ...last, seals, lifted: [...last.lifted, ...ended.map(idOf)], unread: toFailure(error).message };
     }
   },
 });
 
-function followOperations(look: Look, runs: readonly RecordedRun[], last: Operations): Operations {
+function followOperations(
+  observation: ObservationWithLeader,
+  runs: readonly RecordedRun[],
+  last: Operations,
+): Operations {
   const recorded = runs.flatMap(sealsOf);
   const older = last.seals.filter((seal) => runs.every(({ id }) => id !== seal.run));
   const open = runs.filter(({ outcome }) => outcome === "");
@@ -70,14 +74,14 @@ function followOperations(look: Look, runs: readonly RecordedRun[], last: Operat
       (seal) =>
         !isUnsealedAgain(
           seal,
-          look,
+          observation,
           open.some(({ id }) => id === seal.run),
         ),
     )
     .map((seal) => ({ ...seal, reopening: operationOf(open.find((run) => reopens(run, seal))) }))
     .toSorted((left, right) => right.at - left.at);
   const lifted = recorded.map(idOf).filter((id) => seals.every((seal) => idOf(seal) !== id));
-  return { seals, lifted, upgrade: operationOf(open.find(isUpgrade)), readAt: look.at };
+  return { seals, lifted, upgrade: operationOf(open.find(isUpgrade)), readAt: observation.at };
 }
 
 function sealsOf({ id: run, startedBy: by, calls }: RecordedRun): readonly Seal[] {
@@ -113,19 +117,19 @@ function hasLifted(run: RecordedRun, seal: Seal): boolean {
  * An unsealed node does not end a cluster's seal, because Vault cannot seal its last standbys. Nor does a leader that
  * the call has missed, while the run is still at work on it.
  */
-function isUnsealedAgain({ node, until }: Seal, look: Look, isRunOpen: boolean): boolean {
-  const { at, nodes, lead } = look;
+function isUnsealedAgain({ node, until }: Seal, observation: ObservationWithLeader, isRunOpen: boolean): boolean {
+  const { at, nodes, lead } = observation;
   if (at < until) return false;
-  if (node !== undefined) return isAllOpen(look) || nodes.some((view) => view.name === node && isOpen(view));
+  if (node !== undefined) return isAllOpen(observation) || nodes.some((view) => view.name === node && isOpen(view));
   if (lead.by !== "itself") return false;
   const electedAt = leadsSince({ leader: viewOf(nodes, lead.node)?.status?.leader }) ?? 0;
-  return !isRunOpen || electedAt > until || isAllOpen(look);
+  return !isRunOpen || electedAt > until || isAllOpen(observation);
 }
 
 export function isOpen({ status }: NodeView): boolean {
   return status?.state === "active" || status?.state === "standby" || status?.state === "unsealed";
 }
 
-export function isAllOpen({ nodes, lead, expectedNodes }: Look): boolean {
+export function isAllOpen({ nodes, lead, expectedNodes }: ObservationWithLeader): boolean {
   return lead.by === "itself" && nodes.length >= expectedNodes && nodes.every(isOpen);
 }

@@ -46,7 +46,7 @@ type Waits = {
 const IN_FLIGHT = "core_in_flight_requests";
 const SHARE = 0.25;
 
-/** A runbook looks every few seconds, and a share of so few requests is chance. */
+/** A runbook polls every few seconds, and a share of so few requests is chance. */
 const SHORTEST_STEP_MS = 9000;
 
 /** What has grown over a longer gap may have grown at any time. */
@@ -76,8 +76,8 @@ export const outcomes = defineFact<Outcomes>({
       reads.native(),
       reads.nativeReusedFrom(),
     ]);
-    const tenure = `${name} ${viewOf(reads.look.nodes, name)?.status?.leader?.activeTime ?? ""}`;
-    const readAt = reusedFrom ?? reads.look.at;
+    const tenure = `${name} ${viewOf(reads.observation.nodes, name)?.status?.leader?.activeTime ?? ""}`;
+    const readAt = reusedFrom ?? reads.observation.at;
     if (last?.tenure === tenure && isTooSoon(last, readAt)) return last;
     const now = await followOutcomes(reads, last, { tenure, samples, readAt });
     return { ...now, paths: await lookUpPaths(reads, now) };
@@ -113,19 +113,19 @@ function ifRecent(last: Outcomes | undefined, at: Timestamp): Outcomes | undefin
   return last !== undefined && Math.abs(at - last.readAt) < LONGEST_STEP_MS ? last : undefined;
 }
 
-function countRefusingNodes({ look: { nodes } }: FactReads): number {
+function countRefusingNodes({ observation: { nodes } }: FactReads): number {
   return (
     1 + nodes.filter(({ status }) => status?.state === "standby" && status.health?.hasVaultOnlyKeys === false).length
   );
 }
 
-/** The page may also be older than the last one, because looks share it. A terminal's second look is not too soon. */
+/** The metrics page may also be older than the last one, because polls share it. A terminal's second poll is not too soon. */
 function isTooSoon({ readAt, watchedSince }: Outcomes, at: Timestamp): boolean {
   return at - readAt > -LONGEST_STEP_MS && at - readAt < (watchedSince === readAt ? 1000 : SHORTEST_STEP_MS);
 }
 
 /** Without high availability no node says so, and an hour is assumed. */
-function ledSince({ look: { lead, at } }: FactReads): Timestamp {
+function ledSince({ observation: { lead, at } }: FactReads): Timestamp {
   return (lead.by === "itself" ? lead.since : undefined) ?? at - 3_600_000;
 }
 

@@ -40,10 +40,16 @@ export const processes = defineFact<Processes>({
   policy: [{ path: "sys/metrics", capabilities: ["read"] }],
   native: NAMES,
   comparesCounters: true,
-  read: async ({ active, native, look }, before) => {
+  read: async ({ active, native, observation }, before) => {
     const [{ name: leader }, samples] = await Promise.all([active(), native()]);
-    const { status, clockSkewSeconds = 0 } = viewOf(look.nodes, leader) ?? {};
-    const seen = { leader, samples, version: status?.version ?? "", at: look.at, skewMs: clockSkewSeconds * 1000 };
+    const { status, clockSkewSeconds = 0 } = viewOf(observation.nodes, leader) ?? {};
+    const seen = {
+      leader,
+      samples,
+      version: status?.version ?? "",
+      at: observation.at,
+      skewMs: clockSkewSeconds * 1000,
+    };
     return followProcesses(seen, before?.value);
   },
   whyNever: ({ leader, byNode }) => (Object.hasOwn(byNode, leader) ? undefined : "the metrics have no process_*"),

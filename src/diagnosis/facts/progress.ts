@@ -1,7 +1,7 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { defineFact, type Dated } from "../fact.ts";
 import { viewOf, type Lead } from "../lead.ts";
-import type { Look } from "../picture.ts";
+import type { Observation } from "../observation.ts";
 
 export type Progress = {
   /** The leader's committed index; undefined if no leader reports it. */
@@ -21,11 +21,11 @@ export type NodeProgress = {
 /** Whether each node receives the leader's writes. Needs no token. */
 export const progress = defineFact<Progress>({
   policy: [],
-  read: async ({ look }, before) => await Promise.resolve(followProgress(look, before)),
+  read: async ({ observation }, before) => await Promise.resolve(followProgress(observation, before)),
 });
 
 export function followProgress(
-  { nodes, lead, at }: Look & { readonly lead: Lead },
+  { nodes, lead, at }: Observation & { readonly lead: Lead },
   before: Dated<Progress> | undefined,
 ): Progress {
   const leaderIndex = committedIndexOf({ nodes, lead });
@@ -41,11 +41,14 @@ export function followProgress(
 }
 
 /** Undefined unless the leader itself reports it. */
-export function committedIndexOf({ nodes, lead }: Pick<Look, "nodes"> & { readonly lead: Lead }): number | undefined {
+export function committedIndexOf({
+  nodes,
+  lead,
+}: Pick<Observation, "nodes"> & { readonly lead: Lead }): number | undefined {
   return lead.by === "itself" ? viewOf(nodes, lead.node)?.status?.leader?.raftCommittedIndex : undefined;
 }
 
-/** Updates a node's progress between two looks, from the index that it reports now. */
+/** Updates a node's progress between two polls, from the index that it reports now. */
 export function progressAt(
   last: NodeProgress | undefined,
   index: number | undefined,
@@ -72,7 +75,7 @@ type Leaderless = {
   readonly wasReplaced: boolean;
   /** The highest committed index that any node reports. */
   readonly committed: number;
-  /** Whether a node was active, or may have been, at this look. */
+  /** Whether a node was active, or may have been, at this poll. */
   readonly isLed: boolean;
   /** Since when the index has grown with no active node. Raft then has a majority, but each elected leader gives up. */
   readonly growsSince: Timestamp | undefined;
@@ -89,17 +92,17 @@ const PAUSE_MS = 10_000;
 /** OpenBao waits longer after each failed leader: pauses of 12 s have been seen. */
 const LATER_PAUSE_MS = 30_000;
 
-/** Looks that are further apart say nothing about the time in between. */
+/** Polls that are further apart say nothing about the time in between. */
 const LONGEST_GAP_MS = 5 * 60_000;
 
 /** Needs neither a token nor a leader. */
 export const leaderless = defineFact<Leaderless>({
   policy: [],
-  read: async ({ look }, before) => await Promise.resolve(followLeaderless(look, before)),
+  read: async ({ observation }, before) => await Promise.resolve(followLeaderless(observation, before)),
 });
 
 export function followLeaderless(
-  { nodes, lead, at }: Look & { readonly lead: Lead },
+  { nodes, lead, at }: Observation & { readonly lead: Lead },
   before: Dated<Leaderless> | undefined,
 ): Leaderless {
   const last = before?.value;
@@ -131,7 +134,7 @@ function followUnled(lead: Lead, last: Leaderless | undefined, { committed, at }
 function lastServed(lead: Lead, last: Leaderless | undefined, { committed, at }: Reading): Timestamp | undefined {
   if (lead.by !== "others" || lead.throughStandby === undefined) return undefined;
   if (lead.throughStandby === "serves") return at;
-  // At the first look that finds it silent, the index may have grown before that.
+  // At the first poll that finds it unresponsive, the index may have grown before that.
   if (last?.lastLeader !== lead.node || (last.isLed && last.servedAt === undefined)) return undefined;
   if (committed > last.committed) return at;
   return at - (last.servedAt ?? 0) < LATER_PAUSE_MS ? last.servedAt : undefined;
@@ -145,7 +148,7 @@ function isReplaced(last: Leaderless | undefined, lead: Lead): boolean {
   return last?.wasReplaced === true || (lead.by === "others" && lead.node !== last?.lastLeader);
 }
 
-function highestIndex(nodes: Look["nodes"]): number {
+function highestIndex(nodes: Observation["nodes"]): number {
   return Math.max(
     0,
     ...nodes.flatMap(({ kin, status }) => (kin === "stranger" ? [] : (status?.leader?.raftCommittedIndex ?? []))),

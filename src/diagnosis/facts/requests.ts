@@ -30,7 +30,7 @@ export const answers = defineFact<Answers>({
   comparesCounters: true,
   only: "vault",
   since: "1.21.0",
-  read: async ({ active, native, look }, before) => {
+  read: async ({ active, native, observation }, before) => {
     const [{ name: leader }, samples] = await Promise.all([active(), native()]);
     const codes = samples.filter(({ name }) => name === CODES);
     if (codes.length === 0) {
@@ -39,8 +39,8 @@ export const answers = defineFact<Answers>({
     }
     const count = (counted: typeof codes): number => counted.reduce((sum, { value }) => sum + value, 0);
     const failed = codes.filter(({ labels }) => labels["type"] === "5xx");
-    const last = comparable(before, { leader, at: look.at, gapMs: ANSWERS_GAP_MS });
-    return followAnswers(leader, { at: look.at, all: count(codes), failed: count(failed) }, last);
+    const last = comparable(before, { leader, at: observation.at, gapMs: ANSWERS_GAP_MS });
+    return followAnswers(leader, { at: observation.at, all: count(codes), failed: count(failed) }, last);
   },
   isFirst: ({ now, from }) => now.at === from.at && now.failed >= FEWEST_ERRORS,
 });
@@ -76,7 +76,7 @@ export const limits = defineFact<Limits>({
   native: [VIOLATIONS],
   comparesCounters: true,
   read: async (reads, before) => {
-    const { at } = reads.look;
+    const { at } = reads.observation;
     const { name: leader, read } = await reads.active();
     const [names, samples] = await Promise.all([read(rateLimitQuotas, callBudget(reads, SHARE)), reads.native()]);
     const last = comparable(before, { leader, at, gapMs: LIMIT_GAP_MS });
@@ -101,7 +101,7 @@ type Revocations = {
   readonly lately: Surge | undefined;
   /** The current number of leases, including those of tokens; undefined if the leader does not report it. */
   readonly leases: number | undefined;
-  /** There was no recent look to compare with. */
+  /** There was no recent poll to compare with. */
   readonly isFirst?: boolean;
 };
 
@@ -124,18 +124,18 @@ export const revocations = defineFact<Revocations>({
   policy: [{ path: "sys/metrics", capabilities: ["read"] }],
   native: [ENDED, ...ALONE, LEASES],
   comparesCounters: true,
-  read: async ({ active, native, look }, before) => {
+  read: async ({ active, native, observation }, before) => {
     const [{ name: leader }, samples] = await Promise.all([active(), native()]);
     const { children, leases } = countRevocations(samples);
-    const last = comparable(before, { leader, at: look.at, gapMs: REVOCATION_GAP_MS });
+    const last = comparable(before, { leader, at: observation.at, gapMs: REVOCATION_GAP_MS });
     const more = last === undefined ? 0 : children - last.children;
-    const lately = followSurge(last?.lately, more, { at: look.at, gapMs: REVOCATION_GAP_MS });
+    const lately = followSurge(last?.lately, more, { at: observation.at, gapMs: REVOCATION_GAP_MS });
     return { leader, children, lately, leases, ...(last === undefined ? { isFirst: true } : {}) };
   },
   isFirst: ({ isFirst = false, children }) => isFirst && children >= MANY_TOKENS,
 });
 
-/** Another leader has other counters, and what has grown since a look long ago may have grown at any time. */
+/** Another leader has other counters, and what has grown since a poll long ago may have grown at any time. */
 function comparable<T extends { readonly leader: string }>(
   before: Dated<T> | undefined,
   { leader, at, gapMs }: { readonly leader: string; readonly at: Timestamp; readonly gapMs: number },

@@ -6,7 +6,7 @@ import type { VaultNode } from "../../vault/node.ts";
 import { callBudget } from "../call-budget.ts";
 import { defineFact, type Dated, type FactReads } from "../fact.ts";
 import { viewOf } from "../lead.ts";
-import type { Look, NodeView, NodeStatus } from "../picture.ts";
+import type { Observation, NodeView, NodeStatus } from "../observation.ts";
 import type { NativeSample } from "../reads.ts";
 
 type Shares = Readonly<
@@ -24,13 +24,13 @@ type Shares = Readonly<
 /** The unseal progress of each sealed node, by name. Needs no token. */
 export const shares = defineFact<Shares>({
   policy: [],
-  read: async ({ look }, before) => await Promise.resolve(followShares(look, before)),
+  read: async ({ observation }, before) => await Promise.resolve(followShares(observation, before)),
 });
 
-/** After a longer gap between looks the node may have restarted, which also resets the count. */
+/** After a longer gap between polls the node may have restarted, which also resets the count. */
 const LONGEST_GAP_MS = 5 * 60_000;
 
-export function followShares({ nodes, at }: Look, before: Dated<Shares> | undefined): Shares {
+export function followShares({ nodes, at }: Observation, before: Dated<Shares> | undefined): Shares {
   const earlier = before !== undefined && at - before.at <= LONGEST_GAP_MS ? before.value : {};
   return Object.fromEntries(
     nodes.flatMap((node) => {
@@ -43,7 +43,7 @@ export function followShares({ nodes, at }: Look, before: Dated<Shares> | undefi
 type Count = Shares[string];
 
 function countOf({ contact, status }: NodeView, last: Count | undefined, at: Timestamp): Count | undefined {
-  // A running node that misses one look still has its shares.
+  // A running node that misses one poll still has its shares.
   if (contact === "silent") return last;
   if (status?.state !== "sealed") return undefined;
   if (status.seal === undefined) return last;
@@ -73,13 +73,13 @@ export const keyService = defineFact<KeyService>({
   read: async (reads) => {
     const active = await reads.active();
     const { name: leader } = active;
-    if (!hasRecoveryKeys(reads.look, leader)) return { leader, isUsable: true, lastUsedAt: undefined };
+    if (!hasRecoveryKeys(reads.observation, leader)) return { leader, isUsable: true, lastUsedAt: undefined };
     return { leader, ...((await readStatus(reads, active)) ?? (await readGauge(reads, leader))) };
   },
 });
 
 /** Whether a key service unseals the node. Throws if the node did not report its seal type. */
-export function hasRecoveryKeys({ nodes }: Look, node: string): boolean {
+export function hasRecoveryKeys({ nodes }: Observation, node: string): boolean {
   const seal = viewOf(nodes, node)?.status?.seal;
   if (seal !== undefined) return seal.recoverySeal;
   throw new FailureError({
@@ -105,15 +105,15 @@ async function readStatus(reads: FactReads, active: VaultNode): Promise<Usabilit
   }
 }
 
-async function readGauge({ native, look }: FactReads, leader: string): Promise<Usability> {
-  const milliseconds = unreachableMs(await native(), viewOf(look.nodes, leader)?.status);
+async function readGauge({ native, observation }: FactReads, leader: string): Promise<Usability> {
+  const milliseconds = unreachableMs(await native(), viewOf(observation.nodes, leader)?.status);
   if (milliseconds === undefined)
     throw new FailureError({
       reason: "not-found",
       retryable: true,
       message: `cannot see whether ${leader} reaches its KMS: a leader first tests it 10 minutes after it becomes active; wait`,
     });
-  return { isUsable: milliseconds === 0, lastUsedAt: milliseconds === 0 ? undefined : look.at - milliseconds };
+  return { isUsable: milliseconds === 0, lastUsedAt: milliseconds === 0 ? undefined : observation.at - milliseconds };
 }
 
 /** Of several seals (Seal HA) one is enough, though Vault calls the whole unhealthy as soon as one fails. */

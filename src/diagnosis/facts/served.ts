@@ -8,7 +8,7 @@ import { viewOf } from "../lead.ts";
  */
 export const servedIndex = defineFact<number>({
   policy: [],
-  read: async ({ look: { nodes, lead } }) => {
+  read: async ({ observation: { nodes, lead } }) => {
     const index = lead.by === "itself" ? viewOf(nodes, lead.node)?.status?.leader?.raftCommittedIndex : undefined;
     if (index !== undefined) return index;
     throw new FailureError({ reason: "no-leader", retryable: true, message: "no leader reports its raft index" });

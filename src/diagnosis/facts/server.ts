@@ -4,9 +4,9 @@ import { defineFact } from "../fact.ts";
 /** Vault or OpenBao. It is remembered, because the commands for starting a cluster are needed when no node answers. */
 export const product = defineFact<Product>({
   policy: [],
-  read: async ({ look }, before) => {
-    const health = look.nodes.find(({ kin, status }) => kin !== "stranger" && status?.health !== undefined)?.status
-      ?.health;
+  read: async ({ observation }, before) => {
+    const health = observation.nodes.find(({ kin, status }) => kin !== "stranger" && status?.health !== undefined)
+      ?.status?.health;
     if (health === undefined) return before?.value ?? "unknown";
     return health.hasVaultOnlyKeys ? "vault" : "openbao";
   },

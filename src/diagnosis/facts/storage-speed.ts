@@ -1,7 +1,7 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { defineFact } from "../fact.ts";
-import { storageOf } from "../picture.ts";
+import { storageOf } from "../observation.ts";
 import type { NativeSample } from "../reads.ts";
 
 type Timing = {
@@ -23,21 +23,22 @@ const RECENT_MS = 120_000;
 export const storageSpeed = defineFact<StorageSpeed | null>({
   policy: [{ path: "sys/metrics", capabilities: ["read"] }],
   native: Object.values(TIMERS).flatMap((name) => [name, `${name}_sum`, `${name}_count`]),
-  read: async ({ look, active, native }, before) => {
-    const storage = storageOf(look.nodes);
+  read: async ({ observation, active, native }, before) => {
+    const storage = storageOf(observation.nodes);
     if (storage === "raft" || (storage === undefined && (before?.value ?? null) === null)) return null;
     const [{ name: leader }, samples] = await Promise.all([active(), native()]);
-    const last = before?.value?.leader === leader && look.at - before.at < RECENT_MS ? before.value : undefined;
+    const last = before?.value?.leader === leader && observation.at - before.at < RECENT_MS ? before.value : undefined;
     if (samples.every(({ name }) => !name.startsWith("barrier_"))) {
       const message = `cannot time the storage of ${leader}: its metrics have no vault_${TIMERS.read}; see that no telemetry prefix_filter hides it`;
       throw new FailureError({ reason: "not-found", retryable: false, message });
     }
-    const follow = (kind: keyof typeof TIMERS): Timing => followTimer(samples, TIMERS[kind], last?.[kind], look.at);
+    const follow = (kind: keyof typeof TIMERS): Timing =>
+      followTimer(samples, TIMERS[kind], last?.[kind], observation.at);
     return { leader, write: follow("write"), read: follow("read") };
   },
 });
 
-/** Without an earlier look, the server's own median of the last seconds stands in. */
+/** Without an earlier poll, the server's own median of the last seconds stands in. */
 function followTimer(samples: readonly NativeSample[], timer: string, last: Timing | undefined, at: Timestamp): Timing {
   const [count = 0, sumMs = 0] = ["count", "sum"].map(
     (part) => samples.find(({ name }) => name === `${timer}_${part}`)?.value,

@@ -2,7 +2,7 @@ import { storageFreeCall } from "../../vault/endpoints/health.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { callBudget } from "../call-budget.ts";
 import { defineFact } from "../fact.ts";
-import { storageOf } from "../picture.ts";
+import { storageOf } from "../observation.ts";
 import type { NodeProbe } from "../probe-nodes.ts";
 
 const SHARE = 0.2;
@@ -26,9 +26,11 @@ type StorageWaits = {
 export const storageWaits = defineFact<StorageWaits>({
   policy: [],
   read: async (reads, before) => {
-    const storage = storageOf(reads.look.nodes) ?? before?.value.storage;
+    const storage = storageOf(reads.observation.nodes) ?? before?.value.storage;
     if ((storage ?? "raft") === "raft") return { storage, nodes: [] };
-    const waiting = reads.look.nodes.filter(({ refusals }) => refusals.some(({ reason }) => reason === "timeout"));
+    const waiting = reads.observation.nodes.filter(({ refusals }) =>
+      refusals.some(({ reason }) => reason === "timeout"),
+    );
     const answers = await Promise.allSettled(
       waiting.map(async ({ name }) => await reads.cluster.node(name).read(storageFreeCall, callBudget(reads, SHARE))),
     );

@@ -2,7 +2,7 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { FailureError, toFailure } from "../../lib/failure.ts";
 import { defineFact, type Dated, type FactReads } from "../fact.ts";
 import { viewOf } from "../lead.ts";
-import { storageOf } from "../picture.ts";
+import { storageOf } from "../observation.ts";
 
 /** The progress of the leader's writes. */
 export type Writes = {
@@ -12,9 +12,9 @@ export type Writes = {
   readonly ended: number;
   /** The value of `begun` when a write last ended. */
   readonly begunAtLastEnd: number;
-  /** How many more writes began than ended between the last two looks in which `ended` grew. */
+  /** How many more writes began than ended between the last two polls in which `ended` grew. */
   readonly unfinished?: number;
-  /** The time of the later of those two looks. */
+  /** The time of the later of those two polls. */
   readonly endedAt?: Timestamp;
   /** Requests in flight on the leader. */
   readonly underWay?: number | undefined;
@@ -24,15 +24,15 @@ export type Writes = {
   readonly waitingSince: Timestamp | undefined;
   /** The leader's applied index, which it reports without a token. */
   readonly applied?: number | undefined;
-  /** There was no earlier look to compare with, and requests were in flight, which may be stuck. */
+  /** There was no earlier poll to compare with, and requests were in flight, which may be stuck. */
   readonly isFirst?: boolean;
 };
 
-/** A disk that is merely slow finishes a write within this time. Two looks may be only a moment apart. */
+/** A disk that is merely slow finishes a write within this time. Two polls may be only a moment apart. */
 export const SLOWEST_WRITE_MS = 5000;
 
-/** If two looks are closer together, a healthy write may begin between them and not have ended yet. */
-const BETWEEN_LOOKS_MS = 1500;
+/** If two polls are closer together, a healthy write may begin between them and not have ended yet. */
+const MIN_POLL_GAP_MS = 1500;
 
 const BEGUN = "raft_apply";
 const ENDED = "raft_commitTime_count";
@@ -47,10 +47,10 @@ export const writes = defineFact<Writes | null>({
   native: [BEGUN, ENDED, ENDED_JUST_NOW, UNDER_WAY],
   comparesCounters: true,
   read: async (reads, last) => {
-    if ((storageOf(reads.look.nodes) ?? "raft") !== "raft") return null;
+    if ((storageOf(reads.observation.nodes) ?? "raft") !== "raft") return null;
     const before = last?.value == null ? undefined : { ...last, value: last.value };
     const { name: leader } = await reads.active();
-    const applied = viewOf(reads.look.nodes, leader)?.status?.leader?.raftAppliedIndex;
+    const applied = viewOf(reads.observation.nodes, leader)?.status?.leader?.raftAppliedIndex;
     try {
       return { ...(await countWrites(leader, reads, before)), applied };
     } catch (error) {
@@ -69,7 +69,7 @@ function stillWait(last: Writes, { leader, applied }: Pick<Writes, "leader" | "a
 
 async function countWrites(
   leader: string,
-  { native, clock, look }: FactReads,
+  { native, clock, observation }: FactReads,
   before: Dated<Writes> | undefined,
 ): Promise<Writes> {
   const samples = await native();
@@ -80,7 +80,7 @@ async function countWrites(
     const message = `cannot see the writes of ${leader}: its metrics have no vault_${BEGUN}; see that no telemetry prefix_filter hides it`;
     throw new FailureError({ reason: "not-found", retryable: false, message });
   }
-  const ledSince = viewOf(look.nodes, leader)?.status?.leader?.activeTime;
+  const ledSince = viewOf(observation.nodes, leader)?.status?.leader?.activeTime;
   const updated = followWrites({ leader, begun, ended, underWay, ledSince }, before, clock.now());
   const isFirst = !isCountedOn(updated, before?.value) && endedJustNow === undefined && underWay !== 0;
   return isFirst ? { ...updated, isFirst } : updated;
@@ -89,7 +89,7 @@ async function countWrites(
 type Counts = Pick<Writes, "leader" | "begun" | "ended" | "underWay" | "ledSince">;
 
 /**
- * Compares the counters with the last look at which a write ended, not with the previous look: a write that began
+ * Compares the counters with the last poll at which a write ended, not with the previous poll: a write that began
  * before that one may still be pending.
  */
 export function followWrites(now: Counts, before: Dated<Writes> | undefined, at: Timestamp): Writes {
@@ -102,9 +102,9 @@ export function followWrites(now: Counts, before: Dated<Writes> | undefined, at:
   }
   const { begunAtLastEnd, unfinished = 0, endedAt = before?.at ?? at } = last;
   const quietMs = at - endedAt;
-  // A leader takes 128 writes at a time. In a busy cluster all of them may have begun before the first look, and then
+  // A leader takes 128 writes at a time. In a busy cluster all of them may have begun before the first poll, and then
   // neither counter moves again.
-  const waits = (now.begun > begunAtLastEnd && quietMs >= BETWEEN_LOOKS_MS) || isFull(now, unfinished, quietMs);
+  const waits = (now.begun > begunAtLastEnd && quietMs >= MIN_POLL_GAP_MS) || isFull(now, unfinished, quietMs);
   return { ...now, begunAtLastEnd, unfinished, endedAt, waitingSince: waits ? (last.waitingSince ?? at) : undefined };
 }
 

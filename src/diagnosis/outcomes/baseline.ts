@@ -52,7 +52,7 @@ const UNCONFIRMED_SECONDS = 900;
 /** Longer than the five minutes for which Kubernetes holds back a crashing pod. Then the clients have given up. */
 const GIVEN_UP_MS = 600_000;
 
-/** What the leader counted before the first look weighs no more than this, because it may be weeks old. */
+/** What the leader counted before the first poll weighs no more than this, because it may be weeks old. */
 const PAST_SECONDS = 300;
 
 const NOTHING: Tally = { ok: 0, failed: 0, seconds: 0, busySeconds: 0 };

@@ -1,5 +1,5 @@
 import { isLed } from "../lead.ts";
-import { claimOf } from "../picture.ts";
+import { claimOf } from "../observation.ts";
 import { defineProblem } from "../problem.ts";
 
 export const balancerDown = defineProblem({

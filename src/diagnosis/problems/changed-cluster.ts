@@ -1,4 +1,4 @@
-import { claimOf } from "../picture.ts";
+import { claimOf } from "../observation.ts";
 import { defineProblem } from "../problem.ts";
 
 export const changedCluster = defineProblem({

@@ -1,7 +1,7 @@
 import { defineProblem } from "../problem.ts";
 import { findSilentLeader } from "../silent-leader.ts";
 
-/** From outside, a leader that hangs looks the same. Only an earlier look tells them apart. */
+/** From outside, a leader that hangs looks the same. Only an earlier poll tells them apart. */
 const DOUBT =
   "sealwatch has not seen the previous leader: if its log has `post-unseal setup complete` after the last `acquired lock`, it was active and hangs now";
 

@@ -1,6 +1,6 @@
 import { hostAndPort, isSameHost } from "../../lib/raft.ts";
 import { viewOf } from "../lead.ts";
-import type { NodeView } from "../picture.ts";
+import type { NodeView } from "../observation.ts";
 import { defineProblem, type Seen } from "../problem.ts";
 
 /** The node's `cluster_addr` has changed since it joined, or a second process uses the same node id. */

@@ -1,6 +1,6 @@
 import { NON_MEMBER } from "../../lib/raft.ts";
 import { timeOf } from "../on-purpose.ts";
-import type { NodeView } from "../picture.ts";
+import type { NodeView } from "../observation.ts";
 import { defineProblem } from "../problem.ts";
 import { topologyOf } from "../topology.ts";
 

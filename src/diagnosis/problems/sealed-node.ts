@@ -1,5 +1,5 @@
 import { isUnlisted } from "../membership.ts";
-import type { NodeStatus } from "../picture.ts";
+import type { NodeStatus } from "../observation.ts";
 import { defineProblem } from "../problem.ts";
 
 /** The node has its data, but needs key shares or its key service to use it. */

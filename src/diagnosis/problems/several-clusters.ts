@@ -1,4 +1,4 @@
-import { claimOf } from "../picture.ts";
+import { claimOf } from "../observation.ts";
 import { defineProblem } from "../problem.ts";
 
 /** The nodes report different cluster ids, and neither a majority nor a known id shows which is ours. */

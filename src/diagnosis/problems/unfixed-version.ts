@@ -1,5 +1,5 @@
 import { parseVersion } from "../../lib/version.ts";
-import type { NodeStatus } from "../picture.ts";
+import type { NodeStatus } from "../observation.ts";
 import { defineProblem } from "../problem.ts";
 
 /** When this table was last checked. More release lines may have ended since, and newer ones are missing. */

@@ -1,4 +1,4 @@
-import { isOwnSide } from "../picture.ts";
+import { isOwnSide } from "../observation.ts";
 import { defineProblem } from "../problem.ts";
 
 export const unreachedNode = defineProblem({

@@ -48,7 +48,7 @@ export function createProblemsCollector(diagnosis: Diagnosis = createDiagnosis()
     native: DIAGNOSIS_NATIVE,
     graceMs: 100,
     async collect(context) {
-      const judgement = await diagnosis.look(context);
+      const judgement = await diagnosis.poll(context);
       // An outage on purpose still alerts, and the rules find it by these problems.
       const problems = [...judgement.problems, ...judgement.consequences.filter(({ isIntended }) => isIntended)];
       const unknown = [...judgement.unknown, ...(judgement.unchecked ?? [])];

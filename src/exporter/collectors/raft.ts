@@ -3,7 +3,7 @@ import type { LastProgress } from "../../diagnosis/diagnosis.ts";
 import type { Member } from "../../diagnosis/facts/members.ts";
 import { toMembers } from "../../diagnosis/facts/members.ts";
 import { progressAt } from "../../diagnosis/facts/progress.ts";
-import { viewCluster } from "../../diagnosis/picture.ts";
+import { viewCluster } from "../../diagnosis/observation.ts";
 import { findTopology } from "../../diagnosis/topology.ts";
 import type { Topology } from "../../diagnosis/topology.ts";
 import { FailureError, type Failure } from "../../lib/failure.ts";
@@ -148,11 +148,11 @@ async function readTopology(
   lastProgress: LastProgress | undefined,
 ): Promise<Topology> {
   const [found, last = {}] = await Promise.all([probes(), lastProgress?.(cluster.name)]);
-  const look = viewCluster(cluster, found, clock.now());
+  const observation = viewCluster(cluster, found, clock.now());
   const progress = Object.fromEntries(
-    found.map(({ node, leader }) => [node.name, progressAt(last[node.name], leader?.raftAppliedIndex, look.at)]),
+    found.map(({ node, leader }) => [node.name, progressAt(last[node.name], leader?.raftAppliedIndex, observation.at)]),
   );
-  return findTopology({ ...look, storage: "raft", members, isCurrent: true, progress });
+  return findTopology({ ...observation, storage: "raft", members, isCurrent: true, progress });
 }
 
 /**

@@ -1,7 +1,7 @@
 import type { Exporter } from "../../config/sections/exporter.ts";
 import { pathOf } from "../../diagnosis/leases/lease-tree.ts";
 import { searchLeases, type LeaseSearch, type SearchLimit } from "../../diagnosis/leases/search.ts";
-import { maskForeignNodes } from "../../diagnosis/picture.ts";
+import { maskForeignNodes } from "../../diagnosis/observation.ts";
 import { createSharedReads, probeNodes } from "../../diagnosis/probe-nodes.ts";
 import { cacheAge, wait, type Clock, type Timers, type Timestamp } from "../../lib/clock.ts";
 import { toFailure, type Failure } from "../../lib/failure.ts";

@@ -29,7 +29,7 @@ export function drawSvg(chart: FittedChart, frame: Frame): Html {
   return html`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" role="img" aria-label="${summaryOf(chart)}" font-family="DejaVu Sans" font-size="${SIZE.font}"><rect ${inked("paper")} fill="currentColor" width="${width}" height="${height}" />${headline(chart, layout)}${marked(layout)}${content}</svg>`;
 }
 
-/** Only the lines, from zero upwards, stretched to the room that the picture gets. */
+/** Only the lines, from zero upwards, stretched to the room that the image gets. */
 export function drawSparkline(chart: FittedChart): Html {
   const [width, height] = [200, 40];
   const values = valuesOf(chart);
@@ -133,7 +133,7 @@ function table(chart: FittedChart, { legend, width, margin, lastValueHeading }: 
 }
 
 /** `y` is the top of the text; `x` is its start, middle or end, according to `anchor`. */
-type TextLook = {
+type TextStyle = {
   readonly x: number;
   readonly y: number;
   readonly anchor?: "start" | "middle" | "end";
@@ -142,7 +142,7 @@ type TextLook = {
   readonly isBold?: boolean;
 };
 
-function text(content: string, { x, y, anchor = "start", ink = "ink", size, isBold = false }: TextLook): Html {
+function text(content: string, { x, y, anchor = "start", ink = "ink", size, isBold = false }: TextStyle): Html {
   const font = [size !== undefined && html` font-size="${size}"`, isBold && html` font-weight="bold"`];
   const baseline = Math.round(y + (size ?? SIZE.font) * 0.95);
   return html`<text ${inked(ink)} fill="currentColor" x="${Math.round(x)}" y="${baseline}" text-anchor="${anchor}"${font}>${content}</text>`;

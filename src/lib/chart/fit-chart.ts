@@ -151,7 +151,7 @@ function evenStep(points: Points): number | undefined {
 // oxlint-disable-next-line no-control-regex -- control characters are what must go
 const UNFIT = /[\u0000-\u001F\u007F-\u009F\u200B-\u200F\u2028-\u202E\u2060-\u206F\uFEFF\uFFF9-\uFFFF]/gu;
 
-/** Makes untrusted text one redacted line of at most `max` characters. A picture cannot be redacted later. */
+/** Makes untrusted text one redacted line of at most `max` characters. An image cannot be redacted later. */
 function plainLine(text: string, max: number): string {
   const line = redact(text.toWellFormed().replaceAll(UNFIT, " ")).replaceAll(/\s+/gu, " ").trim();
   const characters = Array.from(line);

@@ -9,7 +9,7 @@ export type Frame = {
   readonly width: number;
   readonly margin: number;
   readonly plotHeight: number;
-  /** 0 where the title stands beside the picture. */
+  /** 0 where the title stands beside the image. */
   readonly titleHeight: number;
   /** The heading of each line's last value. */
   readonly lastValueHeading: string;
@@ -37,7 +37,7 @@ type PlacedMark = {
 
 type Box = { readonly left: number; readonly right: number; readonly top: number; readonly bottom: number };
 
-/** Where a time and a value, in the scale's units, lie in the picture. */
+/** Where a time and a value, in the scale's units, lie in the image. */
 export type Axes = { readonly x: (at: Timestamp) => number; readonly y: (value: number) => number };
 
 type Legend = {
@@ -61,7 +61,7 @@ export type Layout = Frame &
     readonly legend: Legend;
   };
 
-/** Labels of marks that would overlap get separate rows, and the picture grows with them and with the legend. */
+/** Labels of marks that would overlap get separate rows, and the image grows with them and with the legend. */
 export function layoutOf(chart: FittedChart, frame: Frame): Layout {
   const levels = levelsOf(chart, Math.floor(frame.plotHeight / 40));
   const left = frame.margin + Math.max(16, ...levels.map(({ label }) => textWidth(label, SIZE.font))) + 8;
@@ -93,7 +93,7 @@ export function linear([low, high]: readonly [number, number], [start, end]: rea
   };
 }
 
-/** More lines than this get no second row, so that the picture fits on a phone. */
+/** More lines than this get no second row, so that the image fits on a phone. */
 const MOST_DROPPED = 5;
 
 function legendOf({ lines, scale }: FittedChart, { width, margin }: Frame, top: number): Legend {

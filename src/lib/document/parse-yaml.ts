@@ -204,7 +204,7 @@ function blameSpaces(text: string, reading: Reading, read: (text: string) => Rea
 function differs(written: Reading, cleaned: Reading): boolean {
   if (!cleaned.ok)
     return !written.ok && placesOf(written.findings).some((at) => !placesOf(cleaned.findings).includes(at));
-  return !written.ok || looksOf(written.value) !== looksOf(cleaned.value);
+  return !written.ok || normalizeSpaces(written.value) !== normalizeSpaces(cleaned.value);
 }
 
 function placesOf(findings: readonly Finding[]): readonly string[] {
@@ -212,7 +212,7 @@ function placesOf(findings: readonly Finding[]): readonly string[] {
 }
 
 /** Spaces around a name change the name; around a sentence they change nothing. */
-function looksOf(value: unknown): string {
+function normalizeSpaces(value: unknown): string {
   const tidy = (_key: string, held: unknown): unknown =>
     typeof held === "string" && /\s/u.test(held.trim()) ? held.trim().replaceAll(/\s+/gu, " ") : held;
   return JSON.stringify(value, tidy).replaceAll(ODD, " ");

@@ -22,7 +22,7 @@ type DocumentRequest<T> = {
   readonly choose?: ChooseOption;
   readonly maxCharacters?: number;
   /** Checks size limits before the schema does its slower work on every value. */
-  readonly firstLook?: (value: unknown) => readonly DocumentProblem[];
+  readonly precheck?: (value: unknown) => readonly DocumentProblem[];
 };
 
 /** At most this many findings; further ones mostly repeat them. */
@@ -35,7 +35,7 @@ export function readDocument<T>({
   schema,
   choose = () => undefined,
   maxCharacters = MAX_CHARACTERS,
-  firstLook = () => [],
+  precheck = () => [],
 }: DocumentRequest<T>): DocumentReading<T> {
   const yaml = parseYaml(file, text, maxCharacters);
   const secrets = text.length > maxCharacters ? [] : findSecretsInText(file, text);
@@ -46,7 +46,7 @@ export function readDocument<T>({
     rule,
     message: redact(message),
   });
-  const tooMuch = firstLook(yaml.value);
+  const tooMuch = precheck(yaml.value);
   if (tooMuch.length > 0) return { ok: false, findings: firstFindings(tooMuch.map(findingOf)) };
   const parsed = schema.safeParse(yaml.value);
   if (parsed.success && secrets.length === 0)

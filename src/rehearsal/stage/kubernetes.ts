@@ -73,7 +73,7 @@ function serversOf(world: World, repository: string): Servers {
   const controls = createControls(world);
   const nameOf = (pod: string): string => world.state.nodes[Number(pod.slice(NAME.length + 1))]?.name ?? pod;
   return {
-    look: (pod) => {
+    inspect: (pod) => {
       const { running, sealed, frozen, version } = nodeOf(world.state, nameOf(pod));
       return { isRunning: running, isUnsealed: !sealed && !frozen, image: `${repository}:${version}` };
     },

@@ -86,7 +86,7 @@ export function hintsFor({
     }));
 }
 
-/** A quick look, which spares most files from being parsed a second time. */
+/** A quick check, which spares most files from being parsed a second time. */
 function mayNeedHint(value: unknown): boolean {
   if (typeof value === "string") return value.includes("${") && value.indexOf("?") !== value.lastIndexOf("?");
   return typeof value === "object" && value !== null && Object.values(value).some(mayNeedHint);

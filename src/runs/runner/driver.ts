@@ -11,7 +11,7 @@ import type { FinishedRun, OpenRun } from "../engine/run.ts";
 import { createCallProgress } from "./call-progress.ts";
 import { executeEffect, type EffectDeps } from "./execute-effect.ts";
 import { guardCluster } from "./guarded-cluster.ts";
-import { guardServices, lookBeforeCall } from "./look-before-call.ts";
+import { guardServices, checkBeforeCall } from "./check-before-call.ts";
 import type { ClusterLocks, Holders, ListedRun, RunStore } from "./ports.ts";
 import type { Timeline } from "./timeline.ts";
 
@@ -112,7 +112,7 @@ class DriverState {
     this.#stopWatching ??= store.watch((runId) => this.wake(runId));
     try {
       await holders.beat(holder, clock.now());
-      await this.#look(await store.list({ open: true, limit: 10_000 }));
+      await this.#wakeChanged(await store.list({ open: true, limit: 10_000 }));
     } catch (error) {
       logger.error("cannot look at the open runs", { why: toFailure(error).message });
     }
@@ -120,7 +120,7 @@ class DriverState {
   }
 
   /** Wakes the runs that have changed, have no living driver, or are no longer open. */
-  async #look(open: readonly ListedRun[]): Promise<void> {
+  async #wakeChanged(open: readonly ListedRun[]): Promise<void> {
     const { holders, holder, clock } = this.#deps;
     const alive = new Map<string, boolean>();
     const lives = async (driver: string): Promise<boolean> => {
@@ -256,7 +256,7 @@ class DriverState {
     const cancel = timers.after(timeLimit(effect, checks, actions), () => cutShort.abort());
     const signal = AbortSignal.any([abort.signal, cutShort.signal]);
     const progress = createCallProgress(timers, (text) => void this.#recordProgress(run.id, effect, text));
-    const mayLeave = async (): Promise<void> => await lookBeforeCall(effect, run.id, this.#deps);
+    const mayLeave = async (): Promise<void> => await checkBeforeCall(effect, run.id, this.#deps);
     const context = {
       cluster: guardCluster(cluster, mayLeave),
       clock,

@@ -10,7 +10,11 @@ import type {
 
 /** The servers that the simulated pods stand for, by the name of the pod. */
 export type Servers = {
-  readonly look: (pod: string) => { readonly isRunning: boolean; readonly isUnsealed: boolean; readonly image: string };
+  readonly inspect: (pod: string) => {
+    readonly isRunning: boolean;
+    readonly isUnsealed: boolean;
+    readonly image: string;
+  };
   readonly stop: (pod: string) => Promise<void>;
   readonly start: (pod: string, how: { readonly image: string; readonly isEmpty: boolean }) => Promise<void>;
 };
@@ -130,7 +134,7 @@ export function statefulSetOf({ name, conditions }: KubernetesState): StatefulSe
 export function podsOf({ pods, servers, conditions }: KubernetesState): readonly Pod[] {
   const sorted = [...pods].sort(([left], [right]) => left.localeCompare(right, "en", { numeric: true }));
   return sorted.map(([name, held]) => {
-    const { isRunning, isUnsealed, image } = servers.look(name);
+    const { isRunning, isUnsealed, image } = servers.inspect(name);
     const isCrashing = !isRunning && !conditions.stranded.includes(name);
     return {
       name,

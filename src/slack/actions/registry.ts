@@ -5,7 +5,7 @@ import { breakGlass, submitBreakGlass } from "./break-glass.ts";
 import type { ButtonHandler } from "./button.ts";
 import { deleteMessage } from "./delete-message.ts";
 import type { ModalHandler } from "./form.ts";
-import { followUp, showDetails, showHelp, stopBlocker } from "./look-into-run.ts";
+import { followUp, showDetails, showHelp, stopBlocker } from "./run-details.ts";
 import { openRunbook, openRunbookForm } from "./open-runbook.ts";
 import { draftPostmortem } from "./postmortem.ts";
 import { rejectGate, submitReject } from "./reject.ts";

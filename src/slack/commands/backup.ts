@@ -56,9 +56,9 @@ function backupLine(facts: BackupFacts, now: Timestamp): string {
   const size = newest?.bytes === undefined ? "only reported, no file was seen" : formatSize(newest.bytes);
   const found = newest === undefined ? "" : `: ${formatAge(now - newest.at)} (${time(newest.at)}), ${size}`;
   const limit = maxAgeMs === undefined || state === "fresh" ? "" : `; at most ${formatDuration(maxAgeMs)} is allowed`;
-  const looked = at === undefined ? "" : `; checked ${formatDuration(now - at)} ago`;
+  const checkedAgo = at === undefined ? "" : `; checked ${formatDuration(now - at)} ago`;
   const notes = [why, verified, broken?.text, report?.trouble ?? ignored].map((note) => note && `; ${line(note, 400)}`);
-  return `${what}${found}${limit}${notes.join("")}${looked}${drillLine(facts)}`;
+  return `${what}${found}${limit}${notes.join("")}${checkedAgo}${drillLine(facts)}`;
 }
 
 function drillLine({ drill }: BackupFacts): string {

@@ -42,7 +42,7 @@ async function readRefusals({ messages, clock }: Bot): Promise<readonly string[]
   return (await within(STORE_WITHIN_MS, reading)) ? await reading : [];
 }
 
-type Looked = { readonly oldest: Timestamp | undefined; readonly now: Timestamp; readonly externalUrl: string };
+type RenderOptions = { readonly oldest: Timestamp | undefined; readonly now: Timestamp; readonly externalUrl: string };
 
 /** A problem's lines, with the runbook that its button opens. */
 type Row = { readonly lines: readonly string[]; readonly fix: Fix | undefined };
@@ -67,7 +67,7 @@ function toBlocks(all: readonly (string | Row)[], more: (left: number) => string
   return [...blocks, ...fitLines(plain, budget, more)];
 }
 
-function draw(lines: readonly (string | Row)[], { oldest, now, externalUrl }: Looked): Content {
+function draw(lines: readonly (string | Row)[], { oldest, now, externalUrl }: RenderOptions): Content {
   const page = webPage(externalUrl);
   const age =
     oldest === undefined ? "" : now - oldest < 1000 ? "read just now" : `read ${formatDuration(now - oldest)} ago`;

@@ -25,7 +25,7 @@ export type Wanted = Content & {
   readonly urgent?: boolean;
   /** Posts it in this channel instead of the thread, as for an escalation. */
   readonly channel?: string;
-  /** Pictures below the text. They are left out if they cannot be drawn or uploaded. */
+  /** Charts below the text. They are left out if they cannot be drawn or uploaded. */
   readonly charts?: readonly Chart[];
   /** Text that is too long for a message; it is uploaded to the thread. */
   readonly file?: { readonly name: string; readonly text: string };

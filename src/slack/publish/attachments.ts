@@ -10,7 +10,7 @@ import { KEYS } from "../ids.ts";
 import type { Outgoing, Place } from "../outgoing.ts";
 import { createUploads, type Job, type UploadStatus, type Uploads } from "./uploads.ts";
 
-/** A message with the pictures that are ready. */
+/** A message with the images that are ready. */
 export type Attached = Content & {
   /** When to ask again for the remaining pictures or the file; undefined if none is pending. */
   readonly againMs: number | undefined;
@@ -19,15 +19,13 @@ export type Attached = Content & {
 /**
  * Uploads the charts and files of messages, each only once across replicas (`file:<hash>` in the message store). The
  * sender calls `resolve` right before it posts or edits such a message, and edits it again after `againMs`, even if its
- * mode is `once`; until then the message's digest is marked as partial. If Slack refuses the pictures
- * (`invalid_blocks`), the sender calls `refused`, sends the message without them, and comes back in the same way.
+ * mode is `once`; until then the message's digest is marked as partial. If Slack refuses the images (`invalid_blocks`),
+ * the sender calls `refused`, sends the message without them, and comes back in the same way.
  */
 export type Attachments = {
   /** Does not wait for uploads: starts the missing ones in the background. Never throws. */
   readonly resolve: (wanted: Wanted, place: Place) => Promise<Attached>;
-  /**
-   * Reports that Slack refused the pictures, which it may still be processing. Returns when to try again, if at all.
-   */
+  /** Reports that Slack refused the images, which it may still be processing. Returns when to try again, if at all. */
   readonly refused: (wanted: Wanted, place: Place) => Promise<number | undefined>;
 };
 
@@ -41,8 +39,8 @@ export type AttachmentsOptions = {
 
 /** Per message. */
 const MAX_CHARTS = 3;
-/** A larger picture is left out; ours are about a tenth of this. */
-const MAX_PICTURE_BYTES = 300_000;
+/** A larger image is left out; ours are about a tenth of this. */
+const MAX_IMAGE_BYTES = 300_000;
 
 /** Charts and files pass through `clean` first, because an upload cannot be redacted later. */
 export function createAttachments(options: AttachmentsOptions): Attachments {
@@ -52,16 +50,16 @@ export function createAttachments(options: AttachmentsOptions): Attachments {
     refused: async (wanted, { channel }) =>
       soonest(
         await Promise.all(
-          chartsOf(wanted).map(async (chart) => await uploads.notYet({ key: await pictureKey(chart), channel })),
+          chartsOf(wanted).map(async (chart) => await uploads.notYet({ key: await imageKey(chart), channel })),
         ),
       ),
   };
 }
 
 async function resolve(options: AttachmentsOptions, uploads: Uploads, wanted: Wanted, place: Place): Promise<Attached> {
-  const pictures = await Promise.all(
+  const images = await Promise.all(
     chartsOf(wanted).map(async (chart) => {
-      const status = await uploads.ask(await pictureJob(options, chart, place));
+      const status = await uploads.ask(await imageJob(options, chart, place));
       return { status, blocks: status.kind === "there" ? [imageBlock(chart, status.id)] : [] };
     }),
   );
@@ -69,8 +67,8 @@ async function resolve(options: AttachmentsOptions, uploads: Uploads, wanted: Wa
   const uploaded = file === undefined ? [] : [await uploads.ask(file)];
   return {
     text: wanted.text,
-    blocks: [...wanted.blocks, ...pictures.flatMap(({ blocks }) => blocks)],
-    againMs: soonest([...pictures.map(({ status }) => status), ...uploaded]),
+    blocks: [...wanted.blocks, ...images.flatMap(({ blocks }) => blocks)],
+    againMs: soonest([...images.map(({ status }) => status), ...uploaded]),
   };
 }
 
@@ -87,13 +85,13 @@ function imageBlock(chart: Chart, id: string): Block {
   return { type: "image", slack_file: { id }, alt_text: altText(chart) };
 }
 
-async function pictureKey(chart: Chart): Promise<string> {
+async function imageKey(chart: Chart): Promise<string> {
   return KEYS.file(await sha256(canonicalJson(chart)));
 }
 
-async function pictureJob({ outgoing, drawChart }: AttachmentsOptions, chart: Chart, { channel }: Place): Promise<Job> {
+async function imageJob({ outgoing, drawChart }: AttachmentsOptions, chart: Chart, { channel }: Place): Promise<Job> {
   return {
-    key: await pictureKey(chart),
+    key: await imageKey(chart),
     channel,
     shared: false,
     prepare: async () => bounded(await drawChart(chart)),
@@ -102,8 +100,8 @@ async function pictureJob({ outgoing, drawChart }: AttachmentsOptions, chart: Ch
 }
 
 function bounded(bytes: Uint8Array): Uint8Array {
-  if (bytes.byteLength <= MAX_PICTURE_BYTES) return bytes;
-  throw new Error(`a chart of ${bytes.byteLength} bytes is more than ${MAX_PICTURE_BYTES}`);
+  if (bytes.byteLength <= MAX_IMAGE_BYTES) return bytes;
+  throw new Error(`a chart of ${bytes.byteLength} bytes is more than ${MAX_IMAGE_BYTES}`);
 }
 
 /** A file goes into the message's thread. A message outside a thread gets no file. */

@@ -48,8 +48,8 @@ function without<Form extends WithBlocks>(form: Form, kinds: ReadonlySet<string>
 }
 
 /**
- * If Slack's error points at certain blocks, only those are suspected: it gives the same error for a picture that it
- * has not processed yet.
+ * If Slack's error points at certain blocks, only those are suspected: it gives the same error for an image that it has
+ * not processed yet.
  */
 function refusedKinds(error: unknown, { blocks }: WithBlocks): readonly string[] {
   if (!(error instanceof webApi.WebAPIPlatformError) || !REFUSALS.has(error.data.error)) return [];

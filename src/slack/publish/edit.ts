@@ -23,7 +23,7 @@ export async function edit(sender: Sender, { record, wanted, thread }: Editing):
     const refusal = refusalOf(error);
     if (refusal !== "gone" && refusal !== "final" && !isLeftBehind(error, record.channel, thread)) throw error;
     logger.warn("a slack message can no longer be edited; posting a new one", { key: record.key, refusal });
-    // A `once` message was only missing its picture, which is not worth posting it again.
+    // A `once` message was only missing its image, which is not worth posting it again.
     if (wanted.mode === "once") return await ledger.remember({ ...record, digest });
     await ledger.giveUp(record);
   }

@@ -20,7 +20,7 @@ export type Ledger = {
   readonly remember: (message: SentMessage) => Promise<void>;
   /** Records that a message is gone or cannot be edited, so that it is posted again. No-op if it was replaced since. */
   readonly giveUp: (message: SentMessage) => Promise<void>;
-  /** Keys that are certainly not in Slack, although the store says that they may be: refused, or looked for in vain. */
+  /** Keys that are certainly not in Slack, although the store says that they may be: refused, or searched for and not found. */
   readonly absent: Set<string>;
   /** Keys that are being posted right now. */
   readonly posting: Set<string>;
@@ -86,12 +86,12 @@ export function postedIn({ channel, digest }: SentMessage): { place: Place; sinc
   return { place: { channel, threadTs: threadTs === "" ? undefined : threadTs }, since: Number(since) };
 }
 
-/** The prefix of the digest of a message that still lacks a picture or file. */
+/** The prefix of the digest of a message that still lacks an image or file. */
 const PARTIAL = "partial:";
 /** The prefix of the digest of a question that has lost its buttons. */
 const CLOSED = "closed:";
 
-/** Covers pictures and files too. A message whose digest is unchanged needs no edit. */
+/** Covers images and files too. A message whose digest is unchanged needs no edit. */
 export async function digestOf({ mode, text, blocks, charts, file }: Wanted): Promise<string> {
   const parts = { text, blocks, ...(charts === undefined ? {} : { charts }), ...(file === undefined ? {} : { file }) };
   return `${mode}:${await sha256(canonicalJson(parts as unknown as Json))}`;
@@ -116,7 +116,7 @@ export function isClosed(digest: string): boolean {
   return digest.startsWith(CLOSED);
 }
 
-/** True if a question has lost its buttons, and only a picture is missing. */
+/** True if a question has lost its buttons, and only an image is missing. */
 export function isClosedButPartial(digest: string): boolean {
   return digest.startsWith(partial(CLOSED));
 }
@@ -125,7 +125,7 @@ export function isClosedButPartial(digest: string): boolean {
 export type Recent = {
   readonly note: (key: string) => void;
   readonly sentAt: (key: string) => Timestamp | undefined;
-  /** Notes in how many milliseconds a message's next pictures are expected; undefined if it has them all. */
+  /** Notes in how many milliseconds a message's next images are expected; undefined if it has them all. */
   readonly expect: (key: string, againMs: number | undefined) => void;
   readonly expectedAt: (key: string) => Timestamp | undefined;
 };

@@ -155,8 +155,8 @@ export async function drawRun(drawing: RunDrawing, loaded: LoadedRun, records: R
   const drawn = await withLinks(drawing, records, draw);
   if (run.status !== "open") return drawn;
   const now = drawing.clock.now();
-  const lookAt = now + (facts !== undefined && isOutdated(run, facts, now) ? FRESH_MS : REDRAW_MS);
-  return { ...drawn, againAt: Math.min(drawn.againAt ?? lookAt, lookAt) };
+  const refreshAt = now + (facts !== undefined && isOutdated(run, facts, now) ? FRESH_MS : REDRAW_MS);
+  return { ...drawn, againAt: Math.min(drawn.againAt ?? refreshAt, refreshAt) };
 }
 
 /** A cluster changes without any event of the run. Slack is called only if the card then differs. */

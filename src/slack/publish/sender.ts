@@ -37,7 +37,7 @@ type Sending<T> = {
 export type SentForm<T> = { readonly answer: T; readonly againMs: number | undefined };
 
 /**
- * Tries ever simpler forms until Slack accepts one: with pictures, without, as a sentence with buttons, as a sentence.
+ * Tries ever simpler forms until Slack accepts one: with images, without, as a sentence with buttons, as a sentence.
  */
 export async function sendFitting<T>(sender: Sender, { wanted, place, send }: Sending<T>): Promise<SentForm<T>> {
   const pictured = hasAttachments(wanted) ? await sender.attachments?.resolve(wanted, place) : undefined;

@@ -206,7 +206,7 @@ function noteFailure(uploader: Uploader, { key, shared }: Job, failure: SlackFai
     return;
   }
   if (failure.kind === "refused" && failure.error === "missing_scope") {
-    // Logged once, not for every picture.
+    // Logged once, not for every image.
     if (uploader.scopeMissingUntil === 0)
       logger.warn("cannot show pictures and files in slack: the bot lacks files:write");
     uploader.scopeMissingUntil = clock.now() + NO_SCOPE_MS;

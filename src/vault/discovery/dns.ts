@@ -44,13 +44,13 @@ export function createDnsDiscovery(
 ): NodeDiscovery {
   // Only hosts of SRV records are remembered: a restarted pod keeps its name, but its address goes to another.
   const everFound = new Map<string, DiscoveredNode>();
-  const look = async (): Promise<readonly DiscoveredNode[]> => {
+  const poll = async (): Promise<readonly DiscoveredNode[]> => {
     if (question.record === "A") return await lookUpAddresses(question, resolver);
     const nodes = await lookUpServices(question, resolver);
     for (const node of nodes) everFound.set(node.name, node);
     return nodes;
   };
-  const discovery = createPolledDiscovery({ kind: "dns", refreshMs: () => question.refresh, look }, world);
+  const discovery = createPolledDiscovery({ kind: "dns", refreshMs: () => question.refresh, poll }, world);
   return { ...discovery, recall: (name) => everFound.get(name) };
 }
 

@@ -48,7 +48,15 @@ export function createKubernetesDiscovery(question: KubernetesQuestion, world: D
     status: held.status,
     recall: roster.recall,
     start: async () => {
-      void followForever({ ...question, world, held, roster, noteOwners, signal: ended.signal, looked: first.resolve });
+      void followForever({
+        ...question,
+        world,
+        held,
+        roster,
+        noteOwners,
+        signal: ended.signal,
+        onPolled: first.resolve,
+      });
       await first.promise;
     },
     stop: () => ended.abort(),
@@ -79,11 +87,11 @@ type Following = KubernetesQuestion & {
   readonly roster: PodRoster;
   readonly noteOwners: (pods: readonly Pod[]) => void;
   readonly signal: AbortSignal;
-  readonly looked: () => void;
+  readonly onPolled: () => void;
 };
 
 async function followForever(following: Following): Promise<void> {
-  const { openApi, world, held, signal, looked } = following;
+  const { openApi, world, held, signal, onPolled } = following;
   let failures = 0;
   const connected = (): void => {
     failures = 0;
@@ -94,14 +102,14 @@ async function followForever(following: Following): Promise<void> {
     } catch (error) {
       if (!signal.aborted) held.failed(toFailure(error));
     }
-    looked();
+    onPolled();
     await wait(jitteredBackoffMs(failures++, world.chance), world.timers, signal);
   }
 }
 
 /** Lists, then starts each watch where the last one stopped. Returns when the server no longer has that version. */
 async function follow(api: PodApi, connected: () => void, following: Following) {
-  const { statefulSet, world, held, roster, noteOwners, signal, looked } = following;
+  const { statefulSet, world, held, roster, noteOwners, signal, onPolled } = following;
   const listed = await api.list(signal);
   const pods = new Map(listed.pods.map((pod) => [pod.name, pod]));
   let { version } = listed;
@@ -112,7 +120,7 @@ async function follow(api: PodApi, connected: () => void, following: Following) 
     held.found(roster.nodesOf(ours), whyNone(ours.length, following));
   };
   publish();
-  looked();
+  onPolled();
   const listener = {
     connected: () => {
       connected();

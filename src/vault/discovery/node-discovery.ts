@@ -64,28 +64,28 @@ type Polled = {
   /** From the end of one search to the start of the next. */
   readonly refreshMs: () => number;
   /** Must have its own timeout. The signal aborts when the discovery is stopped. */
-  readonly look: (signal: AbortSignal) => Promise<readonly DiscoveredNode[]>;
+  readonly poll: (signal: AbortSignal) => Promise<readonly DiscoveredNode[]>;
 };
 
 /** For sources that do not announce changes. Runs one search at a time. */
-export function createPolledDiscovery({ kind, refreshMs, look }: Polled, world: DiscoveryWorld): NodeDiscovery {
+export function createPolledDiscovery({ kind, refreshMs, poll }: Polled, world: DiscoveryWorld): NodeDiscovery {
   const held = createHeldNodes(world);
   const ended = new AbortController();
   let cancel = (): void => {};
-  const lookAgain = async (): Promise<void> => {
+  const pollAgain = async (): Promise<void> => {
     try {
-      const found = await look(ended.signal);
+      const found = await poll(ended.signal);
       if (!ended.signal.aborted) held.found(found);
     } catch (error) {
       if (!ended.signal.aborted) held.failed(toFailure(error));
     }
-    if (!ended.signal.aborted) cancel = world.timers.after(spread(refreshMs(), world.chance), () => void lookAgain());
+    if (!ended.signal.aborted) cancel = world.timers.after(spread(refreshMs(), world.chance), () => void pollAgain());
   };
   return {
     kind,
     nodes: held.nodes,
     status: held.status,
-    start: lookAgain,
+    start: pollAgain,
     stop: () => {
       ended.abort();
       cancel();

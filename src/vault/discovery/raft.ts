@@ -32,7 +32,7 @@ export function createRaftDiscovery(question: RaftQuestion, world: DiscoveryWorl
   let isShared = false;
   // A run that removes a member goes on naming it.
   const everFound = new Map<string, DiscoveredNode>();
-  const look = async (signal: AbortSignal): Promise<readonly DiscoveredNode[]> => {
+  const poll = async (signal: AbortSignal): Promise<readonly DiscoveredNode[]> => {
     const shared = await question.cluster().keptAnswers?.members();
     isShared = shared !== undefined;
     const nodes = membersToNodes(
@@ -43,7 +43,7 @@ export function createRaftDiscovery(question: RaftQuestion, world: DiscoveryWorl
     return nodes;
   };
   const refreshMs = (): number => Math.min(question.refresh, isShared ? SHARED_REFRESH_MS : Infinity);
-  return { ...createPolledDiscovery({ kind: "raft", refreshMs, look }, world), recall: (name) => everFound.get(name) };
+  return { ...createPolledDiscovery({ kind: "raft", refreshMs, poll }, world), recall: (name) => everFound.get(name) };
 }
 
 async function readMembers({ cluster }: RaftQuestion, call: CallOptions): Promise<readonly RaftServer[]> {

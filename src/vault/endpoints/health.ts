@@ -148,7 +148,7 @@ export async function readSysLeader(
 ): Promise<SysLeader> {
   const response = await transport.request({ ...options, method: "GET", path: "sys/leader", token: "none" });
   const answer = parseAnswer(transport, "sys/leader", LeaderAnswer, response);
-  const alone = answer.ha_enabled ? undefined : await lookAlone(transport, options, seen);
+  const alone = answer.ha_enabled ? undefined : await readStandaloneLeader(transport, options, seen);
   return {
     haEnabled: answer.ha_enabled,
     isSelf: alone?.serves ?? answer.is_self,
@@ -164,7 +164,7 @@ export async function readSysLeader(
 /** For a server without high availability: the Unix time since which every read found it serving. */
 export type SeenServing = { since: number | undefined };
 
-async function lookAlone(transport: VaultTransport, options: CallOptions, seen: SeenServing) {
+async function readStandaloneLeader(transport: VaultTransport, options: CallOptions, seen: SeenServing) {
   const before = seen.since;
   seen.since = undefined;
   const { initialized, sealed, standby, serverTimeSeconds } = await readSysHealth(transport, options);

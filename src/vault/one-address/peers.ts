@@ -22,9 +22,9 @@ export type ListedPeer = {
 export type Listing = { readonly peers: readonly ListedPeer[]; readonly hasRaft: boolean };
 
 /**
- * Lists the nodes, which takes two audited requests. A list is reused while the looks keep the same answer on raft's
- * members: they drop it when a node or a member changes. The leader goes on listing a restarted node at its old address
- * for a while, so the list must have come twice, with every node heard.
+ * Lists the nodes, which takes two audited requests. A list is reused while the same response on raft's members stays
+ * cached: it is invalidated when a node or a member changes. The leader goes on listing a restarted node at its old
+ * address for a while, so the list must have come twice, with every node heard.
  */
 export function createLister(entry: VaultNode, kept: KeptAnswers | undefined): (call: CallOptions) => Promise<Listing> {
   let last:

@@ -21,7 +21,7 @@ type IndexContent = {
   readonly troubles: readonly string[];
 };
 
-/** For a wall and for the first look of the person on call, so the clusters that are not well come first. */
+/** For a wall display and for the on-call person's first glance, so unhealthy clusters come first. */
 export function indexPage(content: IndexContent, reader: Reader): Page {
   const { alerts, open, finished, runbooks, files, leftOut, troubles } = content;
   const clusters = content.clusters.toSorted((left, right) => Number(left.view.serves) - Number(right.view.serves));

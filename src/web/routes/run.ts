@@ -80,7 +80,7 @@ async function sendRun(web: Web, response: Response, { id, ...notices }: Shown):
 async function surroundingsOf(web: Web, run: AnyRun): Promise<Omit<Surroundings, "now">> {
   const cluster = run.status === "open" ? web.clusters().find(({ name }) => name === run.cluster) : undefined;
   const [facts, blocker] = await Promise.all([
-    cluster && web.look(cluster).catch(() => undefined),
+    cluster && web.poll(cluster).catch(() => undefined),
     findBlocker(web.runs, run),
   ]);
   return { facts, blocker: blocker && redactTexts(blocker), titleOf: (id) => web.catalog().get(id)?.runbook.title };

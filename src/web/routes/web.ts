@@ -29,8 +29,8 @@ export type Web = WebOptions & { readonly logger: Logger };
 /** Limit for the runs that one page shows. */
 export const MAX_RUNS = 50;
 
-export async function readCluster({ look, measure }: Web, cluster: VaultCluster): Promise<ShownCluster> {
-  const view = await look(cluster);
+export async function readCluster({ poll, measure }: Web, cluster: VaultCluster): Promise<ShownCluster> {
+  const view = await poll(cluster);
   return { view, measures: await measure?.(cluster, view) };
 }
 

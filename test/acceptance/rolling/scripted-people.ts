@@ -39,7 +39,7 @@ const JOBS: Readonly<Record<Who, readonly string[]>> = {
 /** How long people look at a question before they press, and at a form before they submit it, in milliseconds. */
 const THINK_MS = 4000;
 const READ_MS = 700;
-const LOOK_EVERY_MS = 50;
+const POLL_MS = 50;
 const MOST_TRIES = 3;
 
 /** What a person reads who started a run: no answer to a click. */
@@ -92,7 +92,7 @@ export function callPeople(world: RollingWorld): People {
     while (!ending.signal.aborted) {
       const question = findQuestion(world, who, ({ id }) => (tries.get(id) ?? 0) < MOST_TRIES);
       if (question === undefined) {
-        await delay(LOOK_EVERY_MS);
+        await delay(POLL_MS);
         continue;
       }
       await delay(THINK_MS);
@@ -180,18 +180,18 @@ async function outcomeOf(
   world: RollingWorld,
   { who, runId, what, told: refusalCount }: Asked,
 ): Promise<Pressed["seen"]> {
-  const look = async (): Promise<"done" | "told" | undefined> => {
+  const poll = async (): Promise<"done" | "told" | undefined> => {
     const events = (await world.store.runs.read(runId)).map(({ event }) => event);
     if (transitionsOf(events).some((each) => each.what === what && each.who === who)) return "done";
     return refusalsFor(world, who) > refusalCount ? "told" : undefined;
   };
-  return await waitFor("an answer", look, { timeoutMs: PATIENCE_MS }).catch(() => "no answer");
+  return await waitFor("an answer", poll, { timeoutMs: PATIENCE_MS }).catch(() => "no answer");
 }
 
 /** Waits for the form that a click opens. A notice in its place, or a sentence, may say why there is none. */
 async function formOf(world: RollingWorld, who: Who, refusalCount: number): Promise<StandInView | Pressed["seen"]> {
   const shown = (): StandInView | undefined => world.slack.views(MEMBERS[who]).at(-1);
-  const look = async (): Promise<StandInView | "told" | undefined> => {
+  const poll = async (): Promise<StandInView | "told" | undefined> => {
     const modal = shown();
     if (modal?.view["callback_id"] === VIEWS.confirmGate) return modal;
     if (modal === undefined || !JSON.stringify(modal.view).includes("is closed"))
@@ -199,7 +199,7 @@ async function formOf(world: RollingWorld, who: Who, refusalCount: number): Prom
     await world.slack.as(MEMBERS[who]).close(modal.id);
     return "told";
   };
-  return await waitFor("a form", look, { timeoutMs: PATIENCE_MS }).catch(
+  return await waitFor("a form", poll, { timeoutMs: PATIENCE_MS }).catch(
     () => `no form and no answer, but ${JSON.stringify(shown()?.view["blocks"] ?? "nothing").slice(0, 200)}`,
   );
 }

@@ -21,7 +21,7 @@ export function watchTruth({ slack, store }: RollingWorld): TruthWatch {
   const ending = new AbortController();
   const since = new Map<string, number>();
   const over: Untrue[] = [];
-  const look = async (): Promise<void> => {
+  const poll = async (): Promise<void> => {
     const untruths: string[] = [];
     for (const { id } of await store.runs.list({ limit: RUNS }))
       untruths.push(...untruthsOf(await loadRun(store, id), slack.messages()));
@@ -35,7 +35,7 @@ export function watchTruth({ slack, store }: RollingWorld): TruthWatch {
   };
   const watching = (async () => {
     while (!ending.signal.aborted) {
-      await look();
+      await poll();
       await delay(EVERY_MS);
     }
   })();

@@ -73,16 +73,16 @@ function messagesOf({ slack }: SlackWorld, runId: string, key = ""): readonly St
 }
 
 async function nextRequest(world: SlackWorld, runId: string, answered: ReadonlySet<string>) {
-  const look = async () => {
+  const poll = async () => {
     const run = (await world.app.core.runs.get(runId))?.run;
     if (run === undefined) return undefined;
     const key = run.status === "finished" ? "end" : `${run.phase.name}:${viewRun(run).currentStep}`;
     const message = messagesOf(world, runId, key).find(({ ts }) => !answered.has(ts));
     return message && { run, message };
   };
-  await waitFor("a request or the end", look, { timeoutMs: 180_000 });
+  await waitFor("a request or the end", poll, { timeoutMs: 180_000 });
   await world.app.slack?.idle();
-  return await waitFor("the request as it was last drawn", look, { timeoutMs: 180_000 });
+  return await waitFor("the request as it was last drawn", poll, { timeoutMs: 180_000 });
 }
 
 /** Gives the number of clicks. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import type { RestoreDrills } from "../../../src/actions/services.ts";
 import { FailureError } from "../../../src/lib/failure.ts";
-import { guardServices } from "../../../src/runs/runner/look-before-call.ts";
+import { guardServices } from "../../../src/runs/runner/check-before-call.ts";
 import { askAction } from "../ask-action.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 

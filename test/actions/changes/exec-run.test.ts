@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { execRun } from "../../../src/actions/changes/exec-run.ts";
 import type { ActionServices, ExecCommand, ProcessEnd } from "../../../src/actions/services.ts";
 import { systemClock } from "../../../src/app/system.ts";
-import { guardServices } from "../../../src/runs/runner/look-before-call.ts";
+import { guardServices } from "../../../src/runs/runner/check-before-call.ts";
 import { settle } from "../../contracts/action.contract.ts";
 import { askAction } from "../ask-action.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
@@ -159,7 +159,7 @@ describe("exec.run", () => {
     expect(held.ran).toEqual([["/usr/bin/is-up", "vault-2"]]);
   });
 
-  it("leaves it to people when nothing looks for its effect", async () => {
+  it("leaves it to people when nothing verifies its effect", async () => {
     const held = world({ verify: undefined });
     expect(await ask(held).probe(well())).toEqual({
       verdict: "unknown",
@@ -168,7 +168,7 @@ describe("exec.run", () => {
     expect(held.ran).toEqual([]);
   });
 
-  it("begins nothing when the run does not want it any more; a look for its effect asks nobody", async () => {
+  it("starts nothing once the run has withdrawn the call; the probe needs no permission", async () => {
     const held = world();
     const services = guardServices(held.services, async () => await Promise.reject(new Error("the run was ended")));
     await expect(ask({ ...held, services }).perform(well())).rejects.toThrow("the run was ended");

@@ -3,7 +3,7 @@ import type { Action, ActionContext, Check, Values } from "../../../src/actions/
 import { actions, checks } from "../../../src/actions/registry.ts";
 import { FailureError } from "../../../src/lib/failure.ts";
 import { grantsFor, PERMISSIONS } from "../../../src/lib/kubernetes-role.ts";
-import { guardServices } from "../../../src/runs/runner/look-before-call.ts";
+import { guardServices } from "../../../src/runs/runner/check-before-call.ts";
 import { switched } from "../../../src/sandbox/kubernetes/simulated-workload.ts";
 import { exampleOf } from "../../contracts/action-examples.ts";
 import { contextOf, settle } from "../../contracts/action.contract.ts";

@@ -130,7 +130,7 @@ describe("the calls of vault.revoke-list", () => {
     expect(answer).toMatchObject({ reason: "timeout" });
   });
 
-  it("are not made for a list that is gone since people looked", async () => {
+  it("are not made for a list that was deleted after the approval", async () => {
     const fake = well();
     expect(await settle(ask(none).perform(fake))).toMatchObject({ reason: "refused" });
     expect(fake.changes).toEqual([]);

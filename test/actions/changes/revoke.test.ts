@@ -69,7 +69,7 @@ describe("vault.revoke-accessor", () => {
     expect(await said.broken(token({ policies: ["root"] }))).toEqual([]);
   });
 
-  it("calls nothing for a root token that was none when people looked", async () => {
+  it("calls nothing for a token that was not a root token at approval but is one now", async () => {
     const fake = token({ policies: ["root"] });
     await expect(accessor.perform(fake)).rejects.toMatchObject({ reason: "refused" });
     expect(fake.changes).toEqual([]);

@@ -53,7 +53,7 @@ describe("vault.rotate-keyring", () => {
     },
   ];
 
-  it.each(ceremonies)("looks for a ceremony when $name", async ({ path, answer, ok, says }) => {
+  it.each(ceremonies)("checks for a ceremony when $name", async ({ path, answer, ok, says }) => {
     const fake = changed(well(), (it) => void it.answers.set(path, answer).set("sys/rekey/init", undefined));
     expect(await rotate.fact(fake, "ceremony")).toMatchObject({ ok, text: expect.stringContaining(says) });
   });

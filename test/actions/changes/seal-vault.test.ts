@@ -4,7 +4,7 @@ import { actions } from "../../../src/actions/registry.ts";
 import { startSimulatedCluster } from "../../../src/sandbox/vault/simulated-cluster.ts";
 import { createVaultCluster } from "../../../src/vault/create-cluster.ts";
 
-/** An election, so that the next leader is not there at the first look. */
+/** An election, so that the next leader is not there at the first poll. */
 const ELECTION_MS = 300;
 
 describe("vault.seal-cluster on a simulated Vault", () => {

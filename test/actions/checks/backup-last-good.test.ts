@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { backupLastGood } from "../../../src/actions/checks/backup-last-good.ts";
 import type { FindLastGood } from "../../../src/actions/services.ts";
-import { createLookAtCluster } from "../../../src/app/diagnose.ts";
+import { createPollCluster } from "../../../src/app/diagnose.ts";
 import { createDiagnosis } from "../../../src/diagnosis/diagnosis.ts";
 import { contextOf } from "../../contracts/action.contract.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
@@ -17,8 +17,8 @@ describe("backup.last-good", () => {
 
     const { cluster } = createFakeCluster(["active", "standby", "standby"]);
     const { raftCommittedIndex } = await cluster.node("vault-0").leader({});
-    await createLookAtCluster(diagnosis, { now: () => 60_000 })(cluster, lost);
-    await createLookAtCluster(diagnosis, { now: () => 120_000 })(lost.cluster, lost);
+    await createPollCluster(diagnosis, { now: () => 60_000 })(cluster, lost);
+    await createPollCluster(diagnosis, { now: () => 120_000 })(lost.cluster, lost);
 
     expect(await backupLastGood.read({ ...lost, services }, {})).toMatchObject({
       served_time: "1970-01-01T00:01:00Z",

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import type { ActionContext } from "../../../src/actions/action.ts";
 import { clusterNodes } from "../../../src/actions/checks/cluster-nodes.ts";
-import { createLookAtCluster } from "../../../src/app/diagnose.ts";
+import { createPollCluster } from "../../../src/app/diagnose.ts";
 import { systemClock } from "../../../src/app/system.ts";
 import { createDiagnosis, createDiagnosisMemory, type DiagnosisMemory } from "../../../src/diagnosis/diagnosis.ts";
 import type { Memory } from "../../../src/diagnosis/judge.ts";
@@ -43,13 +43,13 @@ describe("vault.cluster-nodes", () => {
 
   it("knows the product from before a restart of sealwatch when every node is stopped", async () => {
     const [before, after] = [createDiagnosisMemory(), createDiagnosisMemory()];
-    const look = async (memory: DiagnosisMemory, { cluster, clock, signal }: ActionContext) =>
-      await createLookAtCluster(createDiagnosis(memory), clock)(cluster, { signal });
+    const poll = async (memory: DiagnosisMemory, { cluster, clock, signal }: ActionContext) =>
+      await createPollCluster(createDiagnosis(memory), clock)(cluster, { signal });
     const stopped = contextOf(Object.assign(createFakeCluster(["unreachable"]), { product: "unknown" as const }));
     const save: DiagnosisMemory["save"] = (name, memory) =>
       after.save(name, readMemory(writeMemory(memory, "1"), "1") as Memory);
-    await look({ ...before, save }, contextOf(createFakeCluster(["active"])));
-    await look(after, stopped);
+    await poll({ ...before, save }, contextOf(createFakeCluster(["active"])));
+    await poll(after, stopped);
 
     const { lastProduct } = createDiagnosis(after);
 

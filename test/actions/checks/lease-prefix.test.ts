@@ -6,7 +6,7 @@ import { contextWithActive, streamOf } from "../with-active.ts";
 
 const LEASE = "sys/leases/lookup/";
 
-describe("the look at a prefix", () => {
+describe("inspecting a prefix", () => {
   it("gives its number, shortened ids, and the longest life among three", async () => {
     const fake = createFakeCluster(["active", "standby", "standby"]);
     fake.streams.set(

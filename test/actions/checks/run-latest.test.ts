@@ -92,7 +92,7 @@ describe("the latest run", () => {
     expect(await runLatest.read(contextWith(runs), { runbook: "emergency-seal", ...input })).toMatchObject(gives);
   });
 
-  it("is looked for no further than it is found", async () => {
+  it("stops searching at the first match", async () => {
     const context = contextWith([sealed, aborted, open]);
     await runLatest.read(context, { runbook: "emergency-seal" });
     expect(context.read()).toBe(1);

@@ -6,7 +6,7 @@ import { createFakeCluster, type FakeCluster } from "../fake-cluster.ts";
 
 const SERVER_TIME = "2026-01-01T00:00:00Z";
 
-/** The context of a cluster in which something happens between two looks; gives the pauses that were made. */
+/** The context of a cluster in which something happens between two polls; gives the pauses that were made. */
 function watching(fake: FakeCluster, happens: readonly (() => void)[]) {
   const pauses: number[] = [];
   let now = 0;
@@ -31,7 +31,7 @@ function lead(fake: FakeCluster, name: string, activeTime: string): void {
 }
 
 describe("vault.stability", () => {
-  it("calls a lead stable that is the same in every look, and says for how long by the leader's own clock", async () => {
+  it("calls a leader stable that is the same in every poll, and says for how long by the leader's own clock", async () => {
     const fake = createFakeCluster(["active", "standby", "standby"]);
     fake.node("vault-0").activeTime = "2025-12-31T23:58:20.5Z";
     const { context, pauses } = watching(fake, []);

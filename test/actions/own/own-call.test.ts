@@ -8,7 +8,7 @@ import { createExecCommands } from "../../../src/actions/programs.ts";
 import { systemClock, systemTimers } from "../../../src/app/system.ts";
 import { diskReaders } from "../../../src/config/readers.ts";
 import { Call } from "../../../src/config/sections/calls.ts";
-import { guardServices } from "../../../src/runs/runner/look-before-call.ts";
+import { guardServices } from "../../../src/runs/runner/check-before-call.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 import { startWebhook } from "./site.ts";

@@ -155,13 +155,13 @@ describe("who was served", () => {
     expect(crowd?.busiest).toMatchObject({ name: "callers not known yet", share: 1, mount: "kv/" });
   });
 
-  it("is nobody when nothing is under way, and unknown when nobody could look", () => {
+  it("is nobody when nothing is under way, and unknown when the requests could not be read", () => {
     expect(crowdOf([{ at: 0, requests: [] }], unknown)).toEqual({ atOnce: 0, oldestMs: 0, busiest: undefined });
     expect(crowdOf([], unknown)).toBeUndefined();
   });
 });
 
-describe("the machine between two looks", () => {
+describe("the machine between two readings", () => {
   const host = (totalSeconds: number, idleSeconds: number, ioWaitSeconds: number) => ({
     cpu: { totalSeconds, idleSeconds, ioWaitSeconds },
     disks: [

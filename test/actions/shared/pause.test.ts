@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { pause } from "../../../src/actions/shared/calls.ts";
 
-describe("a pause between two looks", () => {
+describe("a pause between two polls", () => {
   it.each([{ milliseconds: 0 }, { milliseconds: -1 }])(
     "of $milliseconds ms asks nobody to wait",
     async ({ milliseconds }) => {

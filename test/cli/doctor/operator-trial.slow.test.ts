@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from "@jest/globals";
 import { actions } from "../../../src/actions/registry.ts";
-import { createLookAtCluster } from "../../../src/app/diagnose.ts";
+import { createPollCluster } from "../../../src/app/diagnose.ts";
 import { systemClock, systemTimers } from "../../../src/app/system.ts";
 import { examineCluster } from "../../../src/cli/doctor/examine.ts";
 import { operator } from "../../../src/cli/doctor/rules/tokens.ts";
@@ -27,7 +27,7 @@ describeWith(["openbao"], "sealwatch doctor on a real OpenBao that mints", () =>
     const exam = await examineCluster({
       config,
       cluster: world.cluster,
-      diagnose: createLookAtCluster(createDiagnosis(), systemClock),
+      diagnose: createPollCluster(createDiagnosis(), systemClock),
       collectors: [],
       actions: usedActions(world.settings),
       wantsStandbyMetrics: false,

@@ -94,7 +94,7 @@ const withUuids = ["vault-0", "vault-1", "vault-2"].map((host, index) => ({
   voter: true,
 }));
 
-/** A problem that is there in every look, at vault-1. */
+/** A problem that is there in every observation, at vault-1. */
 const problemCalled = (name: string, severity: Problem["severity"] = "critical"): Problem =>
   defineProblem({
     name,

@@ -91,7 +91,7 @@ describe("followRun", () => {
     expect(world.out.join("\n").match(/sealed|unreachable/gu)).toEqual(["sealed", "unreachable", "sealed"]);
   });
 
-  it("prints each thing once, however often the run is looked at", async () => {
+  it("prints each thing once, however often the run is loaded", async () => {
     const world = follow([start]);
     for (const commands of [toManual, toManual, toPlanning, toGate, [...toGate, yes("bob")], resolved]) {
       await world.change(commands);

@@ -39,8 +39,8 @@ describe("sealwatch runbook show", () => {
     directory = await mkdtemp(join(tmpdir(), "sealwatch-show-"));
     await mkdir(join(directory, "own"));
     await writeFile(file("hand-over"), text("hand-over", HAND_OVER));
-    const looks = "\n  - { id: first, include: first-look }\n  - { id: then, include: hand-over }";
-    await writeFile(file("long"), text("long", looks));
+    const includes = "\n  - { id: first, include: first-look }\n  - { id: then, include: hand-over }";
+    await writeFile(file("long"), text("long", includes));
     await writeFile(file("outer"), text("outer", "\n  - { id: all, include: long }"));
     await writeFile(file("tidy"), text("tidy", "\n  - { id: a, do: clean }"));
     await writeFile(file("broken"), text("broken", "\n  - { id: a, check: vault.leeder }"));

@@ -98,7 +98,7 @@ describe("sealwatch slack check", () => {
     expect(find(rows, "scope", "groups:history")).toMatchObject({ level: "warning" });
   });
 
-  it("looks at every channel that cards or escalations go to", async () => {
+  it("checks every channel that cards or escalations go to", async () => {
     const { code, rows } = await rowsOf({
       slack: { channels: { prod: "C0PROD" }, escalateTo: "C0NOWHERE" },
       standIn: {
@@ -116,7 +116,7 @@ describe("sealwatch slack check", () => {
     expect(find(rows, "channel", "C0INCIDENTS")).toMatchObject({ level: "ok" });
   });
 
-  it("looks at the people who are listed where it may", async () => {
+  it("checks the people who are listed where it may", async () => {
     const people = [
       ...PEOPLE,
       { name: "carol", slack: "U0CAROL", role: "viewer" },
@@ -183,7 +183,7 @@ describe("sealwatch slack check", () => {
     });
   });
 
-  it("looks at everything else when one thing is wrong", async () => {
+  it("checks everything else when one thing is wrong", async () => {
     const { code, rows } = await rowsOf({ env: { APP: "xapp-1-A000-wrong-canary" }, standIn: { scopes: PLAIN } });
     expect(code).toBe(1);
     expect(rows.filter(({ level }) => level === "problem")).toEqual([

@@ -64,7 +64,7 @@ describe("sealwatch status", () => {
     });
   });
 
-  it("looks twice when an election is under way, and takes it for no trouble", async () => {
+  it("polls twice during an election, and reports no problem", async () => {
     await using files = await startClusterFiles({}, { electionMs: 1000 });
     const leader = files.cluster.leader() ?? "";
     files.cluster.seal(leader);

@@ -13,7 +13,7 @@ let address: string;
 let page: string;
 let status: number;
 let pageStatus: number;
-let looks: number;
+let polls: number;
 let refused: number;
 let received: { readonly authorization: string | undefined; readonly payload: Payload }[];
 let alerting: Alerting | undefined;
@@ -22,10 +22,10 @@ const sealed = (node: string, value: number): string =>
   `sealwatch_node_sealed{vault_cluster="prod",vault_node="${node}"} ${value}\n`;
 
 beforeEach(async () => {
-  [page, status, pageStatus, looks, refused, received] = ["", 200, 200, 0, 0, []];
+  [page, status, pageStatus, polls, refused, received] = ["", 200, 200, 0, 0, []];
   server = createServer((request, response) => {
     if (request.method === "GET" && request.url === "/metrics") {
-      looks++;
+      polls++;
       response.writeHead(pageStatus).end(pageStatus === 200 ? page : "cannot write the page");
       return;
     }
@@ -59,7 +59,7 @@ describe("startAlerting", () => {
   it("says nothing while nothing fires", async () => {
     page = sealed("vault-0", 0);
     begin();
-    await looked(3);
+    await waitForPolls(3);
     expect(received).toEqual([]);
   });
 
@@ -67,7 +67,7 @@ describe("startAlerting", () => {
     page = sealed("vault-0", 0) + sealed("vault-1", 1);
     begin();
     const first = await waitForNotifications(1);
-    await looked(3);
+    await waitForPolls(3);
     expect(received).toHaveLength(1);
     expect(first.authorization).toBe("Bearer the-token");
     expect(first.payload).toMatchObject({
@@ -132,20 +132,20 @@ describe("startAlerting", () => {
     begin();
     await waitForNotifications(1);
     pageStatus = 500;
-    await looked(3);
+    await waitForPolls(3);
     pageStatus = 200;
-    await looked(3);
+    await waitForPolls(3);
     expect(received).toHaveLength(1);
   });
 
-  it("looks no more once it is disposed, though a look is under way", async () => {
+  it("stops polling once it is disposed, even during a poll", async () => {
     begin();
-    await looked(1);
+    await waitForPolls(1);
     await alerting?.[Symbol.asyncDispose]();
-    const before = looks;
+    const before = polls;
     server.closeAllConnections();
     await new Promise((resolve) => void setImmediate(resolve));
-    expect(looks).toBe(before);
+    expect(polls).toBe(before);
   });
 });
 
@@ -153,9 +153,9 @@ function begin(): void {
   alerting = startAlerting({ address, token: "the-token", everyMs: 5 });
 }
 
-async function looked(times: number): Promise<void> {
-  const before = looks;
-  await waitFor(`${times} looks`, async () => (looks >= before + times ? true : undefined));
+async function waitForPolls(times: number): Promise<void> {
+  const before = polls;
+  await waitFor(`${times} looks`, async () => (polls >= before + times ? true : undefined));
 }
 
 async function waitForNotifications(count: number) {

@@ -239,7 +239,7 @@ describe("what slack refuses of each kind of block", () => {
     expect(checkBlocks(listOf(block), on)).toEqual([]);
   });
 
-  it("is a picture that was not uploaded, is not ready or is none", () => {
+  it("is an image that was not uploaded, is not ready or is not an image", () => {
     const held = {
       title: "t",
       bytes: new Uint8Array(),

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { createLookAtCluster } from "../../../src/app/diagnose.ts";
+import { createPollCluster } from "../../../src/app/diagnose.ts";
 import { systemTimers } from "../../../src/app/system.ts";
 import { Clients } from "../../../src/config/sections/clients.ts";
 import { createDiagnosis } from "../../../src/diagnosis/diagnosis.ts";
@@ -26,8 +26,8 @@ async function start(stack, clientsOf, { logsIn = true } = {}) {
     },
   );
   stack.defer(cluster.close);
-  const diagnose = createLookAtCluster(createDiagnosis(), clock);
-  const look = async (afterMs = 0) => {
+  const diagnose = createPollCluster(createDiagnosis(), clock);
+  const poll = async (afterMs = 0) => {
     state.now += afterMs;
     const { problems, unknown } = await diagnose(cluster, { signal: new AbortController().signal });
     const isOurs = ({ name }) => ["canary-failing", "balancer-down"].includes(name);
@@ -36,61 +36,61 @@ async function start(stack, clientsOf, { logsIn = true } = {}) {
       ...unknown.filter(isOurs).map(({ name }) => `${name} unknown`),
     ];
   };
-  return { server, cluster, state, look };
+  return { server, cluster, state, poll };
 }
 
 describe("a canary", () => {
   it("logs in at its own pace, leaves no token, and fails only at the second refusal", async () => {
     await using stack = new AsyncDisposableStack();
-    const { server, cluster, state, look } = await start(stack, () => ({
+    const { server, cluster, state, poll } = await start(stack, () => ({
       canaries: [{ name: "shop", auth, read: "/v1/sys/key-status" }],
     }));
 
-    expect(await look()).toEqual([]);
+    expect(await poll()).toEqual([]);
     state.secret = "wrong";
-    expect(await look(15_000)).toEqual([]);
-    expect(await look(45_000)).toEqual(["canary-failing unknown"]);
-    expect(await look(15_000)).toEqual([expect.stringMatching(/^canary-failing shop: .*login was refused/u)]);
+    expect(await poll(15_000)).toEqual([]);
+    expect(await poll(45_000)).toEqual(["canary-failing unknown"]);
+    expect(await poll(15_000)).toEqual([expect.stringMatching(/^canary-failing shop: .*login was refused/u)]);
     state.secret = "right";
-    expect(await look(15_000)).toEqual([]);
+    expect(await poll(15_000)).toEqual([]);
     await cluster.close();
     expect(server.logins.living()).toEqual([]);
   });
 
   it("names the path that it may not read", async () => {
     await using stack = new AsyncDisposableStack();
-    const { look } = await start(stack, () => ({ canaries: [{ name: "shop", auth, read: "sys/audit" }] }));
+    const { poll } = await start(stack, () => ({ canaries: [{ name: "shop", auth, read: "sys/audit" }] }));
 
-    await look();
-    expect(await look(15_000)).toEqual([expect.stringContaining("shop: cannot read sys/audit")]);
+    await poll();
+    expect(await poll(15_000)).toEqual([expect.stringContaining("shop: cannot read sys/audit")]);
   });
 
   it("is unknown to a command that does not log in", async () => {
     await using stack = new AsyncDisposableStack();
-    const { look } = await start(stack, () => ({ canaries: [{ name: "shop", auth }] }), { logsIn: false });
+    const { poll } = await start(stack, () => ({ canaries: [{ name: "shop", auth }] }), { logsIn: false });
 
-    expect(await look()).toEqual(["canary-failing unknown"]);
+    expect(await poll()).toEqual(["canary-failing unknown"]);
   });
 });
 
 describe("the client address", () => {
   it("is a problem when it reaches no unsealed node", async () => {
     await using stack = new AsyncDisposableStack();
-    const { server, look } = await start(stack, ({ nodes }) => ({ address: nodes[2].address }));
+    const { server, poll } = await start(stack, ({ nodes }) => ({ address: nodes[2].address }));
 
-    expect(await look()).toEqual([]);
+    expect(await poll()).toEqual([]);
     server.seal("vault-2");
-    expect(await look()).toEqual(["balancer-down client-address: the node behind it is sealed"]);
+    expect(await poll()).toEqual(["balancer-down client-address: the node behind it is sealed"]);
     await server.stop("vault-2");
-    expect(await look()).toEqual([expect.stringMatching(/^balancer-down client-address: cannot read/u)]);
+    expect(await poll()).toEqual([expect.stringMatching(/^balancer-down client-address: cannot read/u)]);
   });
 
   it("is a problem when it reaches another cluster", async () => {
     await using stack = new AsyncDisposableStack();
     const other = stack.use(await startSimulatedCluster({ clock: { now: () => Date.now() }, nodes: 1 }));
-    const { look } = await start(stack, () => ({ address: other.nodes[0].address }));
+    const { poll } = await start(stack, () => ({ address: other.nodes[0].address }));
 
-    expect(await look()).toEqual(["balancer-down client-address: the node behind it belongs to another cluster"]);
+    expect(await poll()).toEqual(["balancer-down client-address: the node behind it belongs to another cluster"]);
   });
 });
 

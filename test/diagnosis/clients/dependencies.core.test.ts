@@ -92,7 +92,7 @@ describe("a PKI mount", () => {
     await vault.after();
     vault.answers = pki("pki/", { published: true });
 
-    for (let look = 0; look < 40; look++) expect(await vault.after(15_000)).toEqual([]);
+    for (let poll = 0; poll < 40; poll++) expect(await vault.after(15_000)).toEqual([]);
   });
 
   it("is found within two minutes of being mounted and set up", async () => {

@@ -46,13 +46,13 @@ export function watch(answers, { tokens = [] } = {}) {
     stream: async ({ path }) => ({ body: [answer(path)] }),
   };
   /** Gives the problems as `name subject: detail`. */
-  const look = async (afterMs = 0) => {
+  const poll = async (afterMs = 0) => {
     const at = (vault.at += afterMs);
     const reads = {
       cluster: { clients: { tokens } },
       clock: { now: () => at },
       timeoutMs: 9000,
-      look: seen({ at }),
+      observation: seen({ at }),
       foundBefore: vault.foundBefore,
       active: async () => node,
       native: async () => [{ name: "core_mount_table_num_entries", value: mounts().length }],
@@ -62,10 +62,10 @@ export function watch(answers, { tokens = [] } = {}) {
   const judgement = () => judged({ at: vault.at, facts: { dependencies: vault.value } });
   return Object.assign(vault, {
     judgement,
-    /** Looks every `everyMs` for so long, or once. Gives the problems as `name subject: detail`. */
+    /** Polls every `everyMs` for so long, or once. Gives the problems as `name subject: detail`. */
     after: async (totalMs = 0, everyMs = 15_000) => {
-      if (totalMs === 0) await look();
-      for (let passed = 0; passed < totalMs; passed += everyMs) await look(everyMs);
+      if (totalMs === 0) await poll();
+      for (let passed = 0; passed < totalMs; passed += everyMs) await poll(everyMs);
       return judgement().problems.map(({ name, mount, node, detail }) => `${name} ${mount ?? node}: ${detail}`);
     },
   });

@@ -2,17 +2,17 @@ import { expect, it } from "@jest/globals";
 import type { FactReads } from "../../../src/diagnosis/fact.ts";
 import { answers, followAnswers, type Answers } from "../../../src/diagnosis/facts/requests.ts";
 
-/** Looks every ten seconds at a leader that gives ten answers between two looks. */
-function answersAfter(looks: number): Answers {
+/** Polls a leader every ten seconds. It sends ten responses between two polls. */
+function answersAfter(polls: number): Answers {
   let seen: Answers | undefined;
-  for (let look = 0; look <= looks; look += 1)
-    seen = followAnswers("vault-0", { at: look * 10_000, all: look * 10, failed: 0 }, seen);
+  for (let poll = 0; poll <= polls; poll += 1)
+    seen = followAnswers("vault-0", { at: poll * 10_000, all: poll * 10, failed: 0 }, seen);
   return seen as Answers;
 }
 
 it("compares with what was one to two minutes ago", () => {
   const spans = [1, 6, 11, 12, 13, 30]
-    .map((looks) => answersAfter(looks))
+    .map((polls) => answersAfter(polls))
     .map(({ now, from }) => (now.at - from.at) / 1000);
 
   expect(spans).toEqual([10, 60, 110, 60, 70, 60]);
@@ -28,9 +28,9 @@ it("begins anew with another leader, and with one that was restarted", () => {
 it.each([
   { ago: "ten minutes", gapMs: 600_000, errors: 500 },
   { ago: "three days", gapMs: 3 * 86_400_000, errors: 0 },
-])("takes $errors of 500 errors since a look $ago ago for recent", async ({ gapMs, errors }) => {
+])("takes $errors of 500 errors since a poll $ago ago for recent", async ({ gapMs, errors }) => {
   const reads = {
-    look: { at: gapMs },
+    observation: { at: gapMs },
     active: async () => ({ name: "vault-0" }),
     native: async () => [{ name: "core_response_status_code", labels: { type: "5xx" }, value: 500 }],
   } as unknown as FactReads;

@@ -9,20 +9,20 @@ const FILES: readonly AuditDevice[] = [
 
 type Page = { readonly "file-a"?: number; readonly pipe?: number; readonly failures?: number };
 
-/** Looks at a leader again and again, ten seconds apart, as its metrics say what each device wrote. */
-function looks(
+/** Polls a leader again and again, ten seconds apart, as its metrics say what each device wrote. */
+function pollRepeatedly(
   pages: readonly Page[],
   listed = FILES,
-  leaderAt: (look: number) => string = () => "vault-0",
+  leaderAt: (poll: number) => string = () => "vault-0",
 ): AuditDevices {
   const names = {
     "file-a": "audit_file_a__log_request_count",
     pipe: "audit_sub_pipe__log_request_count",
     failures: "audit_sink_failure",
   } as const;
-  return pages.reduce<AuditDevices | undefined>((before, page, look) => {
+  return pages.reduce<AuditDevices | undefined>((before, page, poll) => {
     const samples = Object.entries(page).map(([key, value]) => ({ name: names[key as keyof Page], labels: {}, value }));
-    return followDevices({ leader: leaderAt(look), listed, samples, at: look * 10_000 }, before);
+    return followDevices({ leader: leaderAt(poll), listed, samples, at: poll * 10_000 }, before);
   }, undefined) as AuditDevices;
 }
 
@@ -55,7 +55,7 @@ describe("what the audit devices write", () => {
     { name: "one that never wrote", pages: [{ "file-a": 5 }, { "file-a": 10 }, { "file-a": 15 }], idle: ["sub/pipe/"] },
     { name: "none that began late", pages: [{ "file-a": 5 }, { "file-a": 15, pipe: 3 }], idle: [] },
   ])("leaves out $name", ({ pages, idle }) => {
-    expect(idleDevices(looks(pages))).toEqual(idle);
+    expect(idleDevices(pollRepeatedly(pages))).toEqual(idle);
   });
 
   it("begins anew with another leader, whose counters are its own", () => {
@@ -64,7 +64,7 @@ describe("what the audit devices write", () => {
       { "file-a": 900, pipe: 4 },
     ];
 
-    expect(idleDevices(looks(pages, FILES, (look) => `vault-${look}`))).toEqual([]);
+    expect(idleDevices(pollRepeatedly(pages, FILES, (poll) => `vault-${poll}`))).toEqual([]);
   });
 
   it("says nothing of a device that is meant for some requests only, nor of two with one counter", () => {
@@ -74,10 +74,10 @@ describe("what the audit devices write", () => {
     ];
     const twin = { path: "sub-pipe/", type: "socket" };
 
-    expect(idleDevices(looks(pages, [...FILES, twin]))).toEqual([]);
+    expect(idleDevices(pollRepeatedly(pages, [...FILES, twin]))).toEqual([]);
     expect(
       idleDevices(
-        looks(
+        pollRepeatedly(
           pages,
           FILES.map((file) => ({ ...file, isPartial: true })),
         ),
@@ -89,7 +89,9 @@ describe("what the audit devices write", () => {
     const good = { "file-a": 5 };
     const bad = [good, { ...good, failures: 4 }, { ...good, failures: 10 }];
 
-    expect(looks(bad).lost).toEqual({ count: 10, since: 10_000, until: 20_000 });
-    expect(looks([...bad, ...Array.from({ length: 10 }, () => ({ ...good, failures: 10 }))]).lost).toBeUndefined();
+    expect(pollRepeatedly(bad).lost).toEqual({ count: 10, since: 10_000, until: 20_000 });
+    expect(
+      pollRepeatedly([...bad, ...Array.from({ length: 10 }, () => ({ ...good, failures: 10 }))]).lost,
+    ).toBeUndefined();
   });
 });

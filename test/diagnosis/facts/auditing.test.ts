@@ -5,7 +5,7 @@ import { FailureError } from "../../../src/lib/failure.ts";
 import { answerFailure } from "../../../src/vault/answer-failure.ts";
 import type { VaultNode } from "../../../src/vault/node.ts";
 
-/** Looks at a leader whose audited read takes so long, and waits 3 s for it. */
+/** Polls a leader whose audited read takes so long, and waits 3 s for it. */
 async function answerAfter(tookMs: number, before?: Omit<Auditing, "leader">, healthMs = 5) {
   let now = 0;
   const read = async (_: unknown, { timeoutMs }: { timeoutMs: number }) => {
@@ -13,7 +13,7 @@ async function answerAfter(tookMs: number, before?: Omit<Auditing, "leader">, he
     if (tookMs > timeoutMs) throw new FailureError({ reason: "timeout", retryable: true, message: "no answer" });
   };
   const reads = {
-    look: { at: 0 },
+    observation: { at: 0 },
     clock: { now: () => now },
     active: async () => ({ name: "vault-0" }),
     auditedRead: async () =>
@@ -36,7 +36,7 @@ it("does not blame auditing for a delay that an unaudited request has too", asyn
   await expect(answerAfter(1200, undefined, 1100)).rejects.toMatchObject({ reason: "timeout" });
 });
 
-it("goes on calling reads slow until the one that outlasts this look has ended", async () => {
+it("goes on calling reads slow until the one that outlasts this poll has ended", async () => {
   expect(await answerAfter(5000, { answer: "slow" })).toBe("slow");
   expect(await answerAfter(5000, { answer: "answered" })).toBe("waits");
 });

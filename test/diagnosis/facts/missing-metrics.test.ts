@@ -17,7 +17,7 @@ const BUSY = [
 
 async function read(names: readonly string[], { value = 500, leader = "vault-0", before } = {}) {
   const native = () => names.map((name) => ({ name, labels: { auth_method: "approle" }, value }));
-  return await missingMetrics.read({ active: () => ({ name: leader }), native, look: seen() }, before);
+  return await missingMetrics.read({ active: () => ({ name: leader }), native, observation: seen() }, before);
 }
 
 const without = (start: string) => BUSY.filter((name) => !name.startsWith(start));
@@ -36,7 +36,7 @@ it.each([
   ["core", ["clients-refused", "mount-failing", "mount-slow"]],
   ["", ["clients-refused", "many-tokens-ended", "mount-failing", "mount-slow"]],
 ])("a filter on %j leaves %j unknown", async (start, expected) => {
-  const { outcomes } = await createReplay("vault").look();
+  const { outcomes } = await createReplay("vault").poll();
   const facts = { missingMetrics: await read(without(start)), outcomes: outcomes.value, revocations: {} };
   const unknown = new Set(judged({ facts }).unknown.map(({ name }) => name));
   expect(
@@ -64,7 +64,7 @@ it("does not take revoked tokens for children while the token store's counters a
 
 it("does not clear audit devices of which none has a counter", async () => {
   const active = () => ({ name: "vault-0", read: async () => [{ path: "file/" }] });
-  const auditDevices = await auditFact.read({ active, native: () => [], look: seen() }, undefined);
+  const auditDevices = await auditFact.read({ active, native: () => [], observation: seen() }, undefined);
   const { unknown } = judged({ facts: { auditDevices, auditing: { answer: "answered" } } });
   expect(unknown.map(({ name }) => name)).toEqual(
     expect.arrayContaining(["audit-device-fails", "audit-device-left-out"]),

@@ -7,20 +7,20 @@ import { nativeSamples } from "../../../src/exporter/native/samples.ts";
 import { found, NOW } from "../seen.ts";
 
 /** Who leads at which second, and at which second its process started. */
-type Look = readonly [at: number, leader: string, started: number, version?: string];
+type ProcessObservation = readonly [at: number, leader: string, started: number, version?: string];
 
-function restartsAfter(looks: readonly Look[], skewMs = 0) {
+function restartsAfter(observations: readonly ProcessObservation[], skewMs = 0) {
   let processes: Processes | undefined;
-  for (const [at, leader, started, version = "2.2.2"] of looks) {
+  for (const [at, leader, started, version = "2.2.2"] of observations) {
     const values = { start_time_seconds: (NOW + skewMs) / 1000 + started, resident_memory_bytes: 4e8 + at * 1e5 };
     const samples = Object.entries(values).map(([name, value]) => ({ name, value, labels: {} }));
     processes = followProcesses({ leader, samples, version, at: NOW + at * 1000, skewMs }, processes);
   }
-  return found(leaderRestarts, { at: NOW + (looks.at(-1)?.[0] ?? 0) * 1000, facts: { processes } });
+  return found(leaderRestarts, { at: NOW + (observations.at(-1)?.[0] ?? 0) * 1000, facts: { processes } });
 }
 
 const OLD = -86_400;
-const DYING: readonly Look[] = [
+const DYING: readonly ProcessObservation[] = [
   [0, "a", OLD],
   [40, "b", OLD],
   [80, "a", 10],
@@ -38,7 +38,7 @@ it("is over ten minutes after the last restart", () => {
   expect(restartsAfter([...DYING, [700, "a", 90]])).toEqual([]);
 });
 
-it.each<[string, (look: Look, index: number) => Look]>([
+it.each<[string, (observation: ProcessObservation, index: number) => ProcessObservation]>([
   ["step-downs", ([at, leader]) => [at, leader, OLD]],
   ["a start time that moves with the clock", ([at, leader], index) => [at, leader, index % 3]],
   ["upgrades", ([at, leader, started], index) => [at, leader, started, `2.2.${index}`]],

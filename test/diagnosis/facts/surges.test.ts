@@ -7,7 +7,7 @@ const GAP_MS = 600_000;
 function readsAt(at: number, count: number): FactReads {
   return {
     timeoutMs: 10_000,
-    look: { at },
+    observation: { at },
     active: async () => ({ name: "vault-0", read: async () => ["global"] }),
     native: async () => [
       { name: "expire_revoke_by_token_count", labels: {}, value: count },
@@ -16,7 +16,7 @@ function readsAt(at: number, count: number): FactReads {
   } as unknown as FactReads;
 }
 
-it("counts revocations only since a recent look, and otherwise waits for the next", async () => {
+it("counts revocations only since a recent poll, and otherwise waits for the next", async () => {
   const before = { at: 0, value: await revocations.read(readsAt(0, 0), undefined) };
   const recent = await revocations.read(readsAt(GAP_MS, 1500), before);
   const late = await revocations.read(readsAt(GAP_MS + 1, 1500), before);
@@ -26,7 +26,7 @@ it("counts revocations only since a recent look, and otherwise waits for the nex
   expect(revocations.isFirst?.(late)).toBe(true);
 });
 
-it("counts what a limit refused only since a recent look", async () => {
+it("counts what a limit refused only since a recent poll", async () => {
   const before = { at: 0, value: await limits.read(readsAt(0, 0), undefined) };
 
   expect((await limits.read(readsAt(GAP_MS, 40), before)).lately).toMatchObject({ global: { count: 40 } });

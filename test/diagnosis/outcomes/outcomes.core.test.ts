@@ -128,7 +128,7 @@ describe.each(["vault", "openbao"])("by the recorded counters of %s", (product) 
     expect(reportedProblems((await play(2, { read: 135 })).slice(-1))).toEqual([]);
   });
 
-  it("failures that began before the first look are unknown at the second, and then found", async () => {
+  it("failures that began before the first poll are unknown at the second, and then found", async () => {
     const { play, count, state } = createReplay(product);
     count({ podLogin: 7200 });
     state.at += 3_600_000;
@@ -229,7 +229,7 @@ describe.each(["vault", "openbao"])("by the recorded counters of %s", (product) 
     expect(reportedProblems(await play(1, USUAL))).toEqual([]);
   });
 
-  it("a look that found nothing does not hide a hang that begins just after it", async () => {
+  it("a poll that found nothing does not hide a hang that begins just after it", async () => {
     const { play, answers, setInFlight } = await watched();
     answers.set("sys/in-flight-req", {});
     setInFlight(5);
@@ -253,7 +253,7 @@ describe.each(["vault", "openbao"])("by the recorded counters of %s", (product) 
     expect(reportedProblems(judgements)).toContain("mount-failing database/");
   });
 
-  it("subscriptions that stay open are looked at once", async () => {
+  it("subscriptions that stay open are inspected only once", async () => {
     const { play, answers, asked, setInFlight } = await watched();
     const open = (start_time: string) => ({ start_time, request_path: "/v1/sys/events/subscribe/kv" });
     const times = [...Array<string>(20).fill("2026-11-20T00:00:00Z"), "2026-11-22T03:00:00Z"];

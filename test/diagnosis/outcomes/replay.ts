@@ -55,7 +55,7 @@ export function createReplay(product: string) {
     if (!answers.has(path)) throw new FailureError({ reason: "denied", retryable: false, message: path });
     return await Promise.resolve(answer.parse(answers.get(path)));
   };
-  const look = async (): Promise<Judgement> => {
+  const poll = async (): Promise<Judgement> => {
     const { at, ledSince, memory } = state;
     const capture = createNativeCapture(DIAGNOSIS_NATIVE);
     const lines = [...totals].map(([series, value]) => `${series} ${Math.round(value)}\n`).join("");
@@ -64,7 +64,7 @@ export function createReplay(product: string) {
     const standby = { health: { hasVaultOnlyKeys: product === "vault" } };
     const sketch = { at, nodes: { "vault-0": leader, "vault-1": standby, "vault-2": standby } };
     const reads = {
-      look: seen(sketch),
+      observation: seen(sketch),
       timeoutMs: 1000,
       active: () => ({ name: "vault-0", read }),
       native: () => capture.samples,
@@ -88,7 +88,7 @@ export function createReplay(product: string) {
     asked,
     answers,
     state,
-    look,
+    poll,
     count,
     /** Returns the judgement after each step. */
     play: async (steps: number, traffic: Traffic | ((step: number) => Traffic), stepMs = STEP_MS) => {
@@ -96,7 +96,7 @@ export function createReplay(product: string) {
       for (let step = 0; step < steps; step++) {
         count(typeof traffic === "function" ? traffic(step) : traffic);
         state.at += stepMs;
-        judgements.push(await look());
+        judgements.push(await poll());
       }
       return judgements;
     },

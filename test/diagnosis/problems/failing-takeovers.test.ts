@@ -4,7 +4,7 @@ import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
 import { NOW, seen } from "../seen.ts";
 import { judge, type Memory } from "../../../src/diagnosis/judge.ts";
 
-/** Looks every 10 s at two standbys that know no leader, while raft's index is this. */
+/** Polls two standbys without a leader every 10 s, with these raft indexes. */
 function follow(indexes: readonly number[]) {
   let before: Memory | undefined;
   for (const [index, committed] of indexes.entries()) {
@@ -13,12 +13,12 @@ function follow(indexes: readonly number[]) {
       leader: { leaderAddress: "", raftCommittedIndex: committed },
     };
     const at = NOW + index * 10_000;
-    const look = seen({
+    const state = seen({
       at,
       nodes: { "vault-0": "closed", "vault-1": standby, "vault-2": standby },
       last: before?.last ?? {},
     });
-    const judged = judge([failingTakeovers], look, before);
+    const judged = judge([failingTakeovers], state, before);
     before = judged.memory;
     if (index === indexes.length - 1) return judged.judgement.problems;
   }

@@ -34,7 +34,7 @@ describe("a leader whose disk hangs", () => {
 
   it("is not forgotten when its metrics hang, until its index moves", async () => {
     const reads = {
-      look: seen(),
+      observation: seen(),
       active: async () => ({ name: "vault-0" }),
       native: async () => await Promise.reject(new FailureError(TIMEOUT)),
     } as unknown as FactReads;

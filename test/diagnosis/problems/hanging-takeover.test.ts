@@ -19,7 +19,7 @@ it("is there when the others name a silent node that did not lead before", () =>
   expect(found(hangingTakeover, { nodes, last: ledBy("vault-0") })).toEqual([]);
 });
 
-it("says that the node may also be a leader that hangs, if no earlier look shows who led", () => {
+it("says that the node may also be a leader that hangs, if no earlier poll shows who led", () => {
   const nodes = { "vault-0": "silent", "vault-1": ALONE, "vault-2": ALONE } as const;
 
   expect(found(hangingTakeover, { nodes })).toEqual([

@@ -14,7 +14,7 @@ it("says when the key service could last be used, and lets no node be restarted"
 it("is unknown, not absent, if the leader did not report how it is unsealed", async () => {
   const reads = {
     active: async () => ({ name: "vault-0" }),
-    look: { nodes: [{ name: "vault-0", contact: "answers", status: { state: "active", seal: undefined } }] },
+    observation: { nodes: [{ name: "vault-0", contact: "answers", status: { state: "active", seal: undefined } }] },
   } as unknown as FactReads;
 
   await expect(keyService.read(reads, undefined)).rejects.toThrow("it did not answer sys/seal-status");

@@ -7,7 +7,7 @@ const own = (address: string) => ({
   last: { addresses: { value: { own: { "vault-1": address }, askedAt: NOW }, at: NOW } },
 });
 
-it("is there when raft looks for a node elsewhere than where it is", () => {
+it("is reported when raft has the wrong address for a node", () => {
   expect(found(misplacedMember, { ...at("vault-1:9999"), ...own("vault-1:8201") })).toEqual([
     ["vault-1", "raft has vault-1:9999, the node itself vault-1:8201"],
   ]);

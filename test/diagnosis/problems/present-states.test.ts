@@ -54,8 +54,8 @@ it.each<[string, object, object]>([
 });
 
 it("takes a configured threshold", () => {
-  const look = { ...seen({ facts: { leaseCount: 60_000 } }), thresholds: { leases: 100_000 } };
-  expect(judge(PROBLEMS, look, undefined).judgement.problems).toEqual([]);
+  const state = { ...seen({ facts: { leaseCount: 60_000 } }), thresholds: { leases: 100_000 } };
+  expect(judge(PROBLEMS, state, undefined).judgement.problems).toEqual([]);
 });
 
 it("takes an unreadable key for unknown, and never for repaired", async () => {
@@ -64,16 +64,16 @@ it("takes an unreadable key for unknown, and never for repaired", async () => {
     PROBLEMS.filter(({ name }) => name === "kms-key-disabled"),
   );
   const cluster = fakeCluster({ nodes: [{ name: "vault-0", state: "sealed" }] });
-  const look = async (condition: KeyReport["condition"]) =>
-    await diagnosis.look({
+  const state = async (condition: KeyReport["condition"]) =>
+    await diagnosis.poll({
       ...createReads(cluster, { ...LIMITS, native: [] }),
       keys: async () => [key({ condition })],
     });
 
-  await look("disabled");
-  expect(await look("unreachable")).toMatchObject({ problems: [{ forbids: [{ remedy: "restart" }] }] });
-  expect(await look("enabled")).toMatchObject({ problems: [], unknown: [] });
-  expect(await look("unreachable")).toMatchObject({ problems: [], unknown: [{ name: "kms-key-disabled" }] });
+  await state("disabled");
+  expect(await state("unreachable")).toMatchObject({ problems: [{ forbids: [{ remedy: "restart" }] }] });
+  expect(await state("enabled")).toMatchObject({ problems: [], unknown: [] });
+  expect(await state("unreachable")).toMatchObject({ problems: [], unknown: [{ name: "kms-key-disabled" }] });
 });
 
 it("makes no request for these beyond the collectors' own", async () => {

@@ -14,7 +14,7 @@ it("is there when the count fell back after the last share", () => {
   expect(found(rejectedShares, { ...sealed(0), ...before(1) })).toEqual([]);
 });
 
-it("outlasts a look at which the node is silent, and not one at which its process is gone", () => {
+it("outlasts a poll at which the node is unresponsive, and not one at which its process is gone", () => {
   const after = (between: "silent" | "closed") => {
     const { last } = seen({ nodes: { "vault-2": between }, ...before(2) });
     return found(rejectedShares, { ...sealed(0), last });

@@ -19,16 +19,16 @@ async function start(product: "vault" | "openbao" = "openbao", namespace = "") {
     { identityMemory: { load: () => undefined, save: () => {} }, env: { TOKEN: "s.reader" } },
   );
   const diagnosis = createDiagnosis(createDiagnosisMemory(), [sealedNamespace]);
-  const look = async (afterMs = 15_000) => {
+  const poll = async (afterMs = 15_000) => {
     now += afterMs;
     const from = server.calls.length;
-    const { problems, unknown } = await diagnosis.look(
+    const { problems, unknown } = await diagnosis.poll(
       createReads(cluster, { clock, native: [], timeoutMs: 30_000, signal: new AbortController().signal }),
     );
     const lists = server.calls.slice(from).filter(({ path }) => path.endsWith("sys/namespaces")).length;
     return { sealed: problems[0]?.detail, unknown: unknownLines(unknown), lists };
   };
-  return { server, look, [Symbol.asyncDispose]: async () => await cluster.close().then(server.close) };
+  return { server, poll, [Symbol.asyncDispose]: async () => await cluster.close().then(server.close) };
 }
 
 describe("sealed-namespace", () => {
@@ -37,57 +37,57 @@ describe("sealed-namespace", () => {
     { product: "openbao", lists: [1, 0, 0, 0, 1] },
   ] as const)("is quiet and cheap on $product without namespaces", async ({ product, lists: each }) => {
     await using world = await start(product);
-    for (const lists of each) expect(await world.look()).toEqual({ ...QUIET, lists });
+    for (const lists of each) expect(await world.poll()).toEqual({ ...QUIET, lists });
   });
 
   it("names the topmost sealed namespace until it is unsealed, and no locked one", async () => {
     await using world = await start();
     world.server.setNamespace("team/sub/deep", "unsealed");
     world.server.setNamespace("barred", "locked");
-    expect(await world.look()).toMatchObject(QUIET);
+    expect(await world.poll()).toMatchObject(QUIET);
     world.server.setNamespace("team/sub", "sealed");
-    expect(await world.look()).toMatchObject({ sealed: "team/sub" });
+    expect(await world.poll()).toMatchObject({ sealed: "team/sub" });
     world.server.setNamespace("team/sub", "unsealed");
-    expect(await world.look()).toMatchObject(QUIET);
+    expect(await world.poll()).toMatchObject(QUIET);
   });
 
   it("names the configured namespace itself", async () => {
     await using world = await start("openbao", "admin/");
     world.server.setNamespace("admin", "sealed");
-    expect(await world.look()).toMatchObject({ sealed: "admin" });
+    expect(await world.poll()).toMatchObject({ sealed: "admin" });
   });
 
   it("is unknown until each namespace was asked, then lists one a minute, and all again under a new leader", async () => {
     await using world = await start();
     for (let at = 0; at < 220; at++) world.server.setNamespace(`n${at}`, "unsealed");
-    expect(await world.look()).toMatchObject({ lists: 200, unknown: [expect.any(String)] });
-    expect(await world.look()).toMatchObject(QUIET);
-    for (const lists of [0, 0, 0, 1, 0]) expect(await world.look()).toEqual({ ...QUIET, lists });
+    expect(await world.poll()).toMatchObject({ lists: 200, unknown: [expect.any(String)] });
+    expect(await world.poll()).toMatchObject(QUIET);
+    for (const lists of [0, 0, 0, 1, 0]) expect(await world.poll()).toEqual({ ...QUIET, lists });
     world.server.setNamespace("n150", "sealed");
     world.server.seal(world.server.leader() ?? "");
-    expect(await world.look()).toMatchObject({ sealed: "n150" });
+    expect(await world.poll()).toMatchObject({ sealed: "n150" });
   });
 
   it("finds a new namespace when its parent's turn comes", async () => {
     await using world = await start();
     world.server.setNamespace("team", "unsealed");
-    await world.look();
+    await world.poll();
     world.server.setNamespace("team/new", "sealed");
-    await world.look(60_000);
-    expect(await world.look(60_000)).toMatchObject({ sealed: "team/new" });
+    await world.poll(60_000);
+    expect(await world.poll(60_000)).toMatchObject({ sealed: "team/new" });
   });
 
   it("says nothing to a token whose policy has no rule for namespaces, and does not keep asking", async () => {
     await using world = await start();
     world.server.policy("s.reader", DIAGNOSIS_POLICY.filter(isRequired));
-    for (const lists of [1, 0]) expect(await world.look()).toEqual({ ...QUIET, lists });
+    for (const lists of [1, 0]) expect(await world.poll()).toEqual({ ...QUIET, lists });
   });
 
   it("is unknown when the token loses sight of namespaces that it saw", async () => {
     await using world = await start();
     world.server.setNamespace("team", "sealed");
-    await world.look();
+    await world.poll();
     world.server.policy("s.reader", []);
-    expect((await world.look(120_000)).unknown).toEqual([expect.stringContaining('path "sys/namespaces/"')]);
+    expect((await world.poll(120_000)).unknown).toEqual([expect.stringContaining('path "sys/namespaces/"')]);
   });
 });

@@ -33,19 +33,19 @@ const reopening = (outcome: string, at = NOW): RecordedRun =>
 const SEAL = calling("vault.seal-cluster");
 
 /** Without runs, the store cannot be read. */
-async function look(
+async function poll(
   sketch: Sketch,
   recorded: readonly RecordedRun[] | undefined,
   before?: Judgement,
 ): Promise<Judgement> {
   const runs = async () => recorded ?? (await Promise.reject(new Error("the store is down")));
-  const reads = { look: seen(sketch), runs } as unknown as FactReads;
+  const reads = { observation: seen(sketch), runs } as unknown as FactReads;
   const value = await operations.read(reads, before?.operations && { value: before.operations, at: NOW });
   return judged({ ...sketch, facts: { operations: value } });
 }
 
-const status = async (...given: Parameters<typeof look>): Promise<string> =>
-  renderStatus(buildStatusView(await look(...given))).join("\n");
+const status = async (...given: Parameters<typeof poll>): Promise<string> =>
+  renderStatus(buildStatusView(await poll(...given))).join("\n");
 
 describe("a seal on purpose", () => {
   it.each([
@@ -57,7 +57,7 @@ describe("a seal on purpose", () => {
     ["the reopening was given up", ALL, [reopening("aborted"), SEAL]],
     ["an earlier seal was reopened", ALL, [SEAL, reopening("resolved", AT - 1)]],
   ])("is the only problem when %s", async (_name, sketch, runs) => {
-    expect((await look(sketch, runs)).problems.map(({ says }) => says)).toEqual([SENTENCE]);
+    expect((await poll(sketch, runs)).problems.map(({ says }) => says)).toEqual([SENTENCE]);
   });
 
   it.each([
@@ -72,18 +72,18 @@ describe("a seal on purpose", () => {
   it.each([SEAL, calling("vault.seal-node", "vault-2")])(
     "ends for good once the nodes were seen unsealed",
     async (seal) => {
-      const open = await look({}, [seal], await look(ALL, [seal]));
-      expect(await status(ALL, [seal], await look(ALL, [seal], open))).not.toContain("on purpose");
+      const open = await poll({}, [seal], await poll(ALL, [seal]));
+      expect(await status(ALL, [seal], await poll(ALL, [seal], open))).not.toContain("on purpose");
     },
   );
 
-  it("is not ended by a look during the call", async () => {
+  it("is not ended by a poll during the call", async () => {
     const during = run({ calls: [{ action: "vault.seal-cluster", at: AT, until: NOW + 1 }] });
-    expect(await status(ALL, [SEAL], await look({}, [during]))).toContain(SENTENCE);
+    expect(await status(ALL, [SEAL], await poll({}, [during]))).toContain(SENTENCE);
   });
 
   it("outlasts its run and the store", async () => {
-    const before = await look(ALL, [SEAL]);
+    const before = await poll(ALL, [SEAL]);
     for (const runs of [[], undefined]) expect(await status(ALL, runs, before)).toContain(SENTENCE);
   });
 
@@ -93,13 +93,13 @@ describe("a seal on purpose", () => {
   });
 
   it("leaves unsealing to the run that reopens", async () => {
-    expect((await look(ALL, [reopening(""), SEAL])).problems).toMatchObject([
+    expect((await poll(ALL, [reopening(""), SEAL])).problems).toMatchObject([
       { helps: "Unseal only when run-2 asks for it.", forbids: [] },
     ]);
   });
 
   it("names nobody to a visitor who is not signed in", async () => {
-    const view = buildStatusView(await look(ALL, [SEAL]));
+    const view = buildStatusView(await poll(ALL, [SEAL]));
     const panel = (mayRead: boolean): string =>
       JSON.stringify(clusterPanel({ view, measures: undefined }, { mayRead } as Parameters<typeof clusterPanel>[1]));
     expect(panel(true)).toContain(SENTENCE);

@@ -9,7 +9,7 @@ const before = (index: number) => ({
 });
 const nodes = { "vault-2": { leader: { raftAppliedIndex: 90 } } };
 
-it("is there when a node did not move since the last look, at which it was behind already", () => {
+it("is reported when a node did not move since the last poll, at which it was behind already", () => {
   expect(found(stalledStandby, { nodes, ...before(90) })).toEqual([
     ["vault-2", "it is stuck at index 90, the leader is at 100"],
   ]);

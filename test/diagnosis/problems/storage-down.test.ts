@@ -61,7 +61,7 @@ it.each([
 ])("takes a waiting request, while standbys read the lock in %d ms, for %s", async (leaderMs, name) => {
   const nodes = all({ seal: { storageType: "postgresql" } });
   const everyProbe = () => [{ state: "standby", healthMs: 30, leaderMs }];
-  const storageWaits = await fact.read({ look: seen({ nodes }), everyProbe }, undefined);
+  const storageWaits = await fact.read({ observation: seen({ nodes }), everyProbe }, undefined);
   const auditing = { leader: "vault-0", answer: "waits" };
 
   expect(judged({ nodes, facts: { storageWaits, auditing } }).problems).toMatchObject([{ name }]);

@@ -31,7 +31,7 @@ sealwatch_kms_unreachable_seconds{vault_cluster="prod"} ${seconds}`,
     );
   });
 
-  it("writes nothing before OpenBao looked for the first time", async () => {
+  it("writes nothing before OpenBao's first check", async () => {
     expect(await samplesOf(cluster({ seal: AUTO_UNSEAL }), kms)).toBe("");
   });
 
@@ -63,7 +63,7 @@ sealwatch_kms_backend_healthy{vault_cluster="prod",backend="transit"} 0`,
     );
   });
 
-  it("sends no token to look at Vault's seals", async () => {
+  it("sends no token to read Vault's seals", async () => {
     const seen = cluster({ seal: AUTO_UNSEAL, health: VAULT });
 
     await samplesOf(seen, kms);

@@ -11,13 +11,17 @@ const ledBy = (leader: string, metrics: string, name = "prod") =>
     metrics,
   });
 
-type Look = { readonly tokens: Readonly<Record<string, number>>; readonly leader?: string; readonly cluster?: string };
+type TokenObservation = {
+  readonly tokens: Readonly<Record<string, number>>;
+  readonly leader?: string;
+  readonly cluster?: string;
+};
 
-/** The counter after each look, given Vault's own counts by auth method. */
-async function createdAfter(...looks: readonly Look[]): Promise<readonly (number | undefined)[]> {
+/** The counter after each poll, given Vault's own counts by auth method. */
+async function createdAfter(...observations: readonly TokenObservation[]): Promise<readonly (number | undefined)[]> {
   const collector = createRequestsCollector();
   const values = [];
-  for (const { tokens, leader = "vault-0", cluster } of looks) {
+  for (const { tokens, leader = "vault-0", cluster } of observations) {
     const lines = Object.entries(tokens).map(([by, count]) => `vault_token_creation{auth_method="${by}"} ${count}\n`);
     const page = await samplesOf(ledBy(leader, lines.join(""), cluster), collector);
     values.push(page === "" ? undefined : Number(page.split(" ")[1]));
@@ -84,9 +88,9 @@ describe("the counter of created tokens", () => {
   });
 
   it("begins again with a new leader, whatever that one counted in an earlier term", async () => {
-    const looks = [{ tokens: { a: 1 } }, { tokens: { a: 3 } }, { tokens: { a: 7000 }, leader: "vault-1" }];
+    const observations = [{ tokens: { a: 1 } }, { tokens: { a: 3 } }, { tokens: { a: 7000 }, leader: "vault-1" }];
 
-    expect(await createdAfter(...looks)).toEqual([0, 2, 0]);
+    expect(await createdAfter(...observations)).toEqual([0, 2, 0]);
   });
 
   it("leaves out batch tokens", async () => {
@@ -96,8 +100,8 @@ describe("the counter of created tokens", () => {
   });
 
   it("keeps clusters apart", async () => {
-    const looks = [{ tokens: { a: 1 } }, { tokens: { a: 500 }, cluster: "test" }, { tokens: { a: 3 } }];
+    const observations = [{ tokens: { a: 1 } }, { tokens: { a: 500 }, cluster: "test" }, { tokens: { a: 3 } }];
 
-    expect(await createdAfter(...looks)).toEqual([0, 0, 2]);
+    expect(await createdAfter(...observations)).toEqual([0, 0, 2]);
   });
 });

@@ -9,7 +9,7 @@ import { chartOf, latency, T0, wave } from "./charts.ts";
 
 const draw = (chart) => drawSvg(fitChart(chart), FRAME).text;
 
-/** All texts of a picture, as people read them. */
+/** All texts of an image, as people read them. */
 function textsOf(chart, svg = draw(chart)): readonly string[] {
   return [...svg.matchAll(/<text[^>]*>([^<]*)<\/text>/gu)].map(([, text = ""]) =>
     text

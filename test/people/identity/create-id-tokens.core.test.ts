@@ -382,7 +382,7 @@ describe("the issuer's keys", () => {
     (_, response) =>
       void response.writeHead(302, { location: to }).end();
 
-  it.each([DISCOVERY_PATH, KEYS_PATH])("are not looked for where a redirect of %s leads", async (path) => {
+  it.each([DISCOVERY_PATH, KEYS_PATH])("are not fetched from where a redirect of %s leads", async (path) => {
     await using issuer = await startIssuer();
     await using attacker = await startIssuer();
     issuer.answer(path, redirect(`${attacker.address}${path}`));
@@ -476,7 +476,7 @@ describe("the issuer's keys", () => {
       change: { jwks_uri: "http://issuer.example/keys" },
       says: "its jwks_uri is neither https nor on loopback",
     },
-  ])("are not looked for when the discovery document $name", async ({ change, says }) => {
+  ])("are not fetched when the discovery document $name", async ({ change, says }) => {
     await using issuer = await startIssuer();
     Object.assign(issuer.published.discovery, change);
     await expect(verify(issuer, {})).rejects.toMatchObject({ reason: "invalid-answer" });

@@ -228,7 +228,7 @@ describe("the catalog", () => {
       now = 0;
     });
 
-    it("knows of nothing until it looked, which is not the same as having none", async () => {
+    it("distinguishes not being loaded yet from having no runbooks", async () => {
       await put("one.yaml", named("one"));
       const current = open();
       expect([current.isLoaded(), current.current().size]).toEqual([false, 0]);

@@ -68,7 +68,7 @@ describe("evaluateList", () => {
     expect(compiled.ok && evaluateList(compiled.expression, { steps: { raft: { peers } } })).toEqual([peers[0]]);
   });
 
-  it("refuses what turns out to be no list, and more than it may look at", () => {
+  it("refuses a value that is not a list, or is too large to evaluate", () => {
     const raw = compileExpression("steps.raft.raw", scope, "list");
     if (!raw.ok) throw new Error(raw.message);
     expect(() => evaluateList(raw.expression, { steps: { raft: { raw: "text" } } })).toThrow(

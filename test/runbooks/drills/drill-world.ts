@@ -46,7 +46,7 @@ export type DrillWorld = AsyncDisposable & {
   readonly env: Record<string, string>;
   /** Stops the program; gives what starts it again at its address, with what `configFile` and `env` hold by then. */
   readonly stopApp: () => Promise<() => Promise<void>>;
-  /** Reads `/metrics`, as Prometheus does: sealwatch looks at the cluster, and remembers what it saw. */
+  /** Reads `/metrics`, as Prometheus does: sealwatch polls the cluster, and remembers what it saw. */
   readonly scrape: () => Promise<string>;
   /** Where Alertmanager sends its alerts. */
   readonly webhook: Webhook;

@@ -13,10 +13,10 @@ describeOnBoth(["vault", "openbao", "openssl"], "first-look on a real cluster", 
     await using world = await startDrill({ product, nodes: 3 });
     await loseQuorum(world);
 
-    const looked = await carryOut(world, { command: "runbook first-look prod" }, {});
-    expect(textOf(looked.ended, "nodes")).toBe("1 of 3 nodes unsealed, 0 sealed, 2 unreachable.");
-    expect(textOf(looked.ended, "leader")).toBe("No leader.");
-    await endDrill(world, looked, {
+    const result = await carryOut(world, { command: "runbook first-look prod" }, {});
+    expect(textOf(result.ended, "nodes")).toBe("1 of 3 nodes unsealed, 0 sealed, 2 unreachable.");
+    expect(textOf(result.ended, "leader")).toBe("No leader.");
+    await endDrill(world, result, {
       name: "first-look-two-nodes-killed",
       fault: "the leader and a standby killed",
       cluster: "3 nodes, Shamir 2 of 3",

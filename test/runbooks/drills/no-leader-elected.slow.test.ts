@@ -11,7 +11,7 @@ const CAUSES = ["clocks", "ports", "host", "numbers", "now"];
 describeOnBoth(["vault", "openbao", "openssl"], "no-leader on a real cluster", (product) => {
   jest.setTimeout(300_000);
 
-  it("with the leader killed and another elected before anybody looks: sees that it stays, tells the numbers, and asks nothing", async () => {
+  it("with the leader killed and another elected before anybody checks: sees that it stays, reports the numbers, and asks nothing", async () => {
     await using world = await startDrill({ product, nodes: 3 });
     const { cluster } = world;
     const old = await cluster.activeNode();

@@ -27,7 +27,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "no-leader on a real cluster who
     );
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved", gates: [] });
-    // A run that looks while the standbys still hear the frozen leader names that as the cause.
+    // A run that checks while the standbys still hear the frozen leader names that as the cause.
     const path = pathOf(carried.ended);
     expect(path).toEqual(
       expect.arrayContaining(path.includes("cause") ? ["mended", "over"] : [...CAUSES, "repair", "final", "done"]),

@@ -181,7 +181,7 @@ async function startSite(product: ServerProduct) {
   const creation = `CREATE ROLE "{{name}}" LOGIN PASSWORD '{{password}}'`;
   await admin("POST", "database/roles/app", { db_name: "orders", creation_statements: creation });
   const type = await typistOf(world);
-  // On a busy machine sealwatch's very first look may time out, and the runbook would call the cluster unwell.
+  // On a busy machine sealwatch's very first poll may time out, and the runbook would call the cluster unhealthy.
   await world.scrape();
   const owned = stack.move();
   return {

@@ -142,9 +142,9 @@ async function standbyOf(cluster: OpenBaoCluster): Promise<OpenBaoNode> {
 }
 
 async function waitUntilUnhealthy(cluster: OpenBaoCluster): Promise<void> {
-  const look = async () => {
+  const poll = async () => {
     const { body } = await cluster.call(await cluster.activeNode(), "GET", "sys/storage/raft/autopilot/state");
     return (body as { readonly data?: { readonly healthy: boolean } }).data?.healthy === false || undefined;
   };
-  await waitFor("autopilot's judgement", look, { timeoutMs: 90_000 });
+  await waitFor("autopilot's judgement", poll, { timeoutMs: 90_000 });
 }

@@ -18,7 +18,7 @@ export type Verdict = { readonly faults: readonly string[]; readonly events: rea
 
 /** After a mishap nobody acts for this long, so that an instruction that is not withdrawn shows. */
 const PAUSE_MS = 30_000;
-/** The time for the next look, with the timeouts of a node that hangs. */
+/** The time for the next poll, with the timeouts of a node that hangs. */
 const GRACE_MS = 15_000;
 const PATIENCE_MS = 70_000;
 

@@ -53,7 +53,7 @@ export const PROMISES: Readonly<Record<string, (end: End) => boolean>> = {
       (end.stage.calls.length > 0 || "by_hand" in end.run.results || "disable" in end.run.results)) ||
     known(end).every((node) => !isOpen(node) || (node.frozen && end.run.results["silent"] !== undefined)),
   "exporter-token": ({ stage }) => ["good", "short-lived"].includes(stage.cluster.ownToken().state ?? "good"),
-  // It only looks.
+  // It only reads.
   "first-look": ({ stage }) => stage.calls.length === 0,
   "high-latency": (end) => isLed(end) && (end.state.system.slowness === "none" || wasCalled(end, "step-down")),
   "irrevocable-leases": ({ state, inputs }) =>

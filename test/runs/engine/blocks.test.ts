@@ -39,8 +39,8 @@ describe("forEach", () => {
   });
 
   it("goes on with the next step of the round when one may fail, and counts it", () => {
-    const look = { id: "look", check: "test.peers", expect: "result.known", onFailure: "continue" };
-    const play = playBook(bookOf([loop([look])]));
+    const checkStep = { id: "look", check: "test.peers", expect: "result.known", onFailure: "continue" };
+    const play = playBook(bookOf([loop([checkStep])]));
     play.send(known("rolling[0].look", false));
     play.send(known("rolling[1].look", true));
     expect(play.run()).toMatchObject({ results: { rolling: { count: 2, done: 1, failed: 1 } } });
@@ -177,7 +177,7 @@ describe("ask", () => {
     expect(play.open().phase.name).toBe("asking");
   });
 
-  it("takes no answer from someone who may only look, nor for another step", () => {
+  it("refuses an answer from a viewer, or for another step", () => {
     const play = playBook(bookOf([ask]));
     const answer = { type: "answer", at: T0 + 1, step: "count", value: "2" } as const;
     expect(() => play.send({ ...answer, by: actor("dave", "viewer") })).toThrow("[role]");

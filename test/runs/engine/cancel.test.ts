@@ -127,7 +127,7 @@ describe("an abort", () => {
 describe("the steps of onCancel", () => {
   const toWork = { id: "work", manual: "Work." };
 
-  it("look at what is left and tell it, and nothing else is done", () => {
+  it("check and report what is left, and do nothing else", () => {
     const run = playBook(bookOf([toWork, { id: "bye", say: "Bye." }], onCancel));
     expect(run.send(abort())).toEqual(["CancelBegun", "StepStarted", "CheckRequested"]);
     expect(effects(run.open()).map(({ type }) => type)).toEqual(["read"]);

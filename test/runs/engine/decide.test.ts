@@ -41,7 +41,7 @@ describe("starting a run", () => {
     given().when(start).thenEvents("RunStarted", "StepStarted", "CheckRequested");
   });
 
-  it("refuses someone who may only look", () => {
+  it("refuses a viewer", () => {
     given()
       .when({ ...start, by: actor("dave", "viewer") })
       .thenRefused("role", "responder");

@@ -13,7 +13,7 @@ const facts = (outcome: ReturnType<typeof reading> | typeof BROKEN) =>
   ({ type: "record-preconditions", at: T0, step: "remove", holder: "h", outcome }) as const;
 
 describe("a dry run", () => {
-  it("may be made by anyone who may look, and ends as a plan", () => {
+  it("may be started by a viewer, and ends as a plan", () => {
     const play = dry({ id: "tell", say: "Hello." });
     expect(play.run()).toMatchObject({ status: "finished", result: "planned", text: "Dry run: nothing was changed." });
   });

@@ -9,7 +9,7 @@ const book = bookOf([
   { id: "work", manual: "Work." },
 ]);
 
-const look = {
+const checkStep = {
   id: "look",
   check: "test.peers",
   expect: "result.known",
@@ -38,7 +38,7 @@ describe("an included runbook that may end early, inside a loop", () => {
   const inner = {
     ...innerOf([
       { id: "first", check: "test.peers" },
-      { id: "each", forEach: "[1]", steps: [look] },
+      { id: "each", forEach: "[1]", steps: [checkStep] },
       { id: "last", say: "Still there." },
     ]),
     gives: { first: "steps.first.known" },
@@ -63,7 +63,7 @@ describe("an included runbook that may end early, inside a loop", () => {
 
 describe("an included runbook that ends at a check", () => {
   it("can give what that check read", () => {
-    const inner = { ...innerOf([look]), gives: { known: "steps.look.known" } };
+    const inner = { ...innerOf([checkStep]), gives: { known: "steps.look.known" } };
     const play = playBook(bookOf([{ id: "part", include: "inner", with: { word: "w" } }]), { inner });
     play.send(known("part.look", false));
 

@@ -34,20 +34,20 @@ async function played(book: object, test: object) {
 describe("a goal", () => {
   const shows = { yes: "vault-2 is unsealed.", no: "vault-2 is still sealed." };
   const goal = [{ check: "vault.seal-status", with: { node: "vault-2" }, expect: "!result.sealed", shows }];
-  const look = { id: "look", check: "vault.leader" };
+  const checkStep = { id: "look", check: "vault.leader" };
   const sealed = { cluster: { faults: [{ seal: "vault-2" }] } };
 
   describe.each([
-    ["after the last step", [look], shows.yes],
-    ["before a closing message", [look, { id: "end", say: "Hooray" }], shows.yes],
+    ["after the last step", [checkStep], shows.yes],
+    ["before a closing message", [checkStep, { id: "end", say: "Hooray" }], shows.yes],
     [
       "at a message that ends the run",
-      [{ id: "end", when: 'inputs.cluster == "prod"', say: "Hooray", finish: "resolved" }, look],
+      [{ id: "end", when: 'inputs.cluster == "prod"', say: "Hooray", finish: "resolved" }, checkStep],
       "Hooray",
     ],
     [
       "at a check that ends the run",
-      [{ ...look, expect: "!result.known", otherwise: { say: "Hooray", finish: "resolved" } }],
+      [{ ...checkStep, expect: "!result.known", otherwise: { say: "Hooray", finish: "resolved" } }],
       "Hooray",
     ],
   ])("is read %s", (_where, steps, text) => {
@@ -73,7 +73,9 @@ describe("a goal", () => {
     const cluster = { seal: "awskms", faults: [{ stop: "vault-2" }] };
     const changes = [{ when: "start", after: "8s", do: [{ start: "vault-2" }] }];
 
-    expect((await played({ goal, steps: [look] }, { cluster, changes })).run).toMatchObject({ result: "resolved" });
+    expect((await played({ goal, steps: [checkStep] }, { cluster, changes })).run).toMatchObject({
+      result: "resolved",
+    });
   });
 
   it.each([
@@ -81,13 +83,13 @@ describe("a goal", () => {
     ["1m", "resolved"],
   ])("that comes true after 30s, with a timeout of %s: %s", async (timeout, result) => {
     const changes = [{ when: "start", after: "30s", do: [{ unseal: "vault-2" }] }];
-    const { run } = await played({ goal: [{ ...goal[0], timeout }], steps: [look] }, { ...sealed, changes });
+    const { run } = await played({ goal: [{ ...goal[0], timeout }], steps: [checkStep] }, { ...sealed, changes });
 
     expect(run).toMatchObject({ result });
   });
 
   it("is left out of a dry run", async () => {
-    expect((await played({ goal, steps: [look] }, { ...sealed, dryRun: true })).run).toMatchObject({
+    expect((await played({ goal, steps: [checkStep] }, { ...sealed, dryRun: true })).run).toMatchObject({
       result: "planned",
     });
   });

@@ -4,7 +4,7 @@ import { bookOf, known, playBook, type Play } from "./nested-specification.ts";
 import { actor, T0 } from "./run-specification.ts";
 
 const GOAL = { check: "test.peers", expect: "result.known", shows: { yes: "Good.", no: "${inputs.node} is bad." } };
-const LOOK = { id: "look", check: "test.peers" };
+const CHECK_STEP = { id: "look", check: "test.peers" };
 const FIX = { id: "fix", include: "inner", with: { node: "vault-1" } };
 const AFTER = { id: "after", say: "Close the ticket." };
 const EARLY = { id: "end", say: "Hooray", finish: "resolved" };
@@ -24,11 +24,15 @@ function readAll(play: Play, failing?: string): readonly string[] {
 }
 
 describe.each([
-  ["after its last step", [LOOK], false],
-  ["with a closing message", [LOOK, { id: "end", say: "Hooray" }], true],
-  ["early, at a message", [EARLY, LOOK], true],
+  ["after its last step", [CHECK_STEP], false],
+  ["with a closing message", [CHECK_STEP, { id: "end", say: "Hooray" }], true],
+  ["early, at a message", [EARLY, CHECK_STEP], true],
   ["early, in its own loop", [{ id: "each", forEach: "[1, 2]", steps: [EARLY] }], true],
-  ["early, at a check", [{ ...LOOK, expect: "!result.known", otherwise: { say: "Hooray", finish: "resolved" } }], true],
+  [
+    "early, at a check",
+    [{ ...CHECK_STEP, expect: "!result.known", otherwise: { say: "Hooray", finish: "resolved" } }],
+    true,
+  ],
 ])("a runbook that ends %s", (_how, steps, cheers) => {
   describe.each([
     ["directly", FIX, ["fix"]],
@@ -59,7 +63,7 @@ describe.each([
 
 describe("the goal of an included runbook", () => {
   it("can read the step that ends it", () => {
-    const steps = [{ ...LOOK, expect: "false", otherwise: { say: "Hooray", finish: "resolved" } }];
+    const steps = [{ ...CHECK_STEP, expect: "false", otherwise: { say: "Hooray", finish: "resolved" } }];
     const play = playBook(
       bookOf([FIX]),
       included(steps, [{ ...GOAL, when: "has(steps.look)", expect: "steps.look.known" }]),
@@ -70,14 +74,16 @@ describe("the goal of an included runbook", () => {
   });
 
   it("is not verified if a person skips the include", () => {
-    const play = playBook(bookOf([{ ...FIX, with: {} }, AFTER]), included([LOOK]));
+    const play = playBook(bookOf([{ ...FIX, with: {} }, AFTER]), included([CHECK_STEP]));
     play.send({ type: "skip", step: "fix", reason: "later", by: actor("alice"), at: T0 });
 
     expect(play.run()).toMatchObject({ result: "stopped", text: expect.stringMatching(/^Not verified/u) });
   });
 
   it("does not count if the include is not needed", () => {
-    expect(playBook(bookOf([{ ...FIX, when: "false" }]), included([LOOK])).run()).toMatchObject({ result: "resolved" });
+    expect(playBook(bookOf([{ ...FIX, when: "false" }]), included([CHECK_STEP])).run()).toMatchObject({
+      result: "resolved",
+    });
   });
 
   it("is read again after a changed answer in it", () => {

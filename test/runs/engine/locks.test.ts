@@ -57,7 +57,7 @@ describe("the cluster's lock", () => {
       .thenNothing();
   });
 
-  it("is not wanted by a runbook that only looks", () => {
+  it("is not needed by a read-only runbook", () => {
     const play = playBook(bookOf([{ id: "look", check: "test.peers" }]));
     expect(play.open().locked).toBe(false);
     expect(play.open().phase.name).toBe("checking");

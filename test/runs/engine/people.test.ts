@@ -91,7 +91,7 @@ describe("a person", () => {
     ).toMatchObject([{ name: "rack.txt", by: { id: "bob" } }]);
   });
 
-  it.each(["assign", "note", "attach"] as const)("who may only look does none of it: %s", (type) => {
+  it.each(["assign", "note", "attach"] as const)("who is only a viewer does none of it: %s", (type) => {
     const by = actor("dave", "viewer");
     const command = { type, at: T0 + 2, by, to: by, text: "x", name: "x", sha256: "x", bytes: 1 } as RunCommand;
     expect(() =>

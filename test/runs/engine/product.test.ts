@@ -15,7 +15,7 @@ function productAfter(name: string, read: string, atStart?: string): string | un
 }
 
 describe("the product of a run", () => {
-  it("is learnt from a later look at the nodes, if none answered at the start", () => {
+  it("is learnt from a later check of the nodes, if none responded at the start", () => {
     expect(productAfter("vault.cluster-nodes", "openbao")).toBe("openbao");
     expect(productAfter("vault.cluster-nodes", "openbao", "unknown")).toBe("openbao");
     expect(productAfter("vault.cluster-nodes", "unknown")).toBeUndefined();

@@ -188,10 +188,10 @@ export type Moment = {
 /** How commands are decided: the engine's own `decide`, or one with a planted fault. */
 export type Decide = typeof decide;
 
-/** Lives a life, and lets every moment be looked at. */
+/** Runs a scenario, and calls `inspect` at every moment. */
 export function live(
   { agreed, moves }: Life,
-  look: (moment: Moment) => void,
+  inspect: (moment: Moment) => void,
   decideBy: Decide = decide,
 ): OpenRun | Run {
   let run: Run = initialRun;
@@ -202,7 +202,7 @@ export function live(
     const decision = decideBy(command, before, version === "this" ? program : NEWER);
     const events = "events" in decision ? decision.events : [];
     for (const event of events) run = evolve(run, event);
-    look({ before, command, events, after: run });
+    inspect({ before, command, events, after: run });
   };
   for (const body of [start, ...BEGINNING, ...(agreed ? AGREED : [])]) dispatch(body, "this");
   for (const { make, laterMs, version } of moves) {

@@ -13,10 +13,10 @@ import { T0 } from "./run-specification.ts";
 
 const STOP = { finish: "stopped", say: "Stop." };
 const BOTH = { yes: "Listed.", no: "Not listed." };
-const LOOK = { id: "look", title: "Is it listed?", check: "test.peers", expect: "result.known", otherwise: STOP };
+const CHECK_STEP = { id: "look", title: "Is it listed?", check: "test.peers", expect: "result.known", otherwise: STOP };
 
 function answered(more: object, value = false): Play {
-  const play = playBook(bookOf([{ ...LOOK, ...more }]));
+  const play = playBook(bookOf([{ ...CHECK_STEP, ...more }]));
   play.send(known("look", value));
   return play;
 }
@@ -69,7 +69,7 @@ describe("a check whose expectation does not hold", () => {
   });
 
   it("is not green either when it ends an included runbook", () => {
-    const inner = innerOf([{ ...LOOK, otherwise: { finish: "resolved", say: "Nothing to do." } }]);
+    const inner = innerOf([{ ...CHECK_STEP, otherwise: { finish: "resolved", say: "Nothing to do." } }]);
     const play = playBook(bookOf([{ id: "sub", include: "inner", with: { word: "w" } }]), { inner });
     play.send(known("sub.look", false));
     expect(play.steps()).toEqual(["sub done", "sub.look unexpected"]);

@@ -97,7 +97,7 @@ describe("who is asked at a gate", () => {
 });
 
 describe("the view of a run that is being aborted", () => {
-  it.each(["attempted", "probing"] as const)("says that it still looks after its call, when it was %s", (phase) => {
+  it.each(["attempted", "probing"] as const)("says that it is still probing its call, when it was %s", (phase) => {
     expect(viewAfter(...TO[phase], abort)).toMatchObject({
       state: "running",
       stateText: "being aborted by bob: looking what its call did",
@@ -105,7 +105,7 @@ describe("the view of a run that is being aborted", () => {
     });
   });
 
-  it("says that it looks at what is left, during the steps of onCancel", () => {
+  it("says that it checks what is left, during the steps of onCancel", () => {
     const onCancel = { steps: [{ id: "look", check: "test.peers" }] };
     const run = playBook(bookOf([{ id: "work", manual: "Work." }], { onCancel }));
     run.send(abort);

@@ -51,7 +51,7 @@ describe("an instance that carries runs", () => {
     expect(await eventTypes(world, runId)).toEqual(["RunStarted", "StepStarted", "WaitBegun", "Polled"]);
   });
 
-  it("looks every second whether a call took effect that is not seen yet", async () => {
+  it("checks every second whether a call took effect that is not seen yet", async () => {
     const world = createWorld();
     world.outside.perform = async () => ({});
     const first = await world.begun();
@@ -127,7 +127,7 @@ describe("an instance that carries runs", () => {
     const runId = await started(first);
     await asks(first, { type: "abort", runId, by: alice, reason: "enough" });
     expect(signal?.aborted).toBe(true);
-    // Only the look at the open runs is left.
+    // Only the sweep of the open runs is left.
     expect(world.time.pending()).toBe(1);
   });
 
@@ -341,7 +341,7 @@ describe("a store that fails", () => {
 });
 
 describe("instances side by side", () => {
-  it("take over the run of a dead one at the next look, and go on where it stood", async () => {
+  it("take over the run of a dead one at the next sweep, and go on where it stood", async () => {
     const world = createWorld();
     const first = await world.begun(1);
     const runId = await started(first);
@@ -384,7 +384,7 @@ describe("instances side by side", () => {
     expect(world.asked.filter((what) => what === "perform")).toHaveLength(1);
   });
 
-  it("see at their next look what another has stored", async () => {
+  it("see at their next sweep what another has stored", async () => {
     const world = createWorld();
     const first = await world.begun(1);
     const runId = await started(first);

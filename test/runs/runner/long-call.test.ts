@@ -85,7 +85,7 @@ describe("a call that may be broken off", () => {
     expect(await standOf(instance, runId)).toBe("aborted");
   });
 
-  it("does not hold up a stop, and the next instance looks for its effect", async () => {
+  it("does not hold up a stop, and the next instance probes for its effect", async () => {
     const { world, instance, runId, call } = await calling({ isInterruptible: true });
 
     await instance.service.stop();

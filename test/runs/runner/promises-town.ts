@@ -269,7 +269,7 @@ type Leaving = {
   readonly peer: string;
 };
 
-/** Looks at the truth at the moment when a call leaves: whose attempt it is, and what forbids it. */
+/** Inspects the actual state when a call is sent: whose attempt it is, and what forbids it. */
 async function atLeaving({ truth, locks, now, holder, peer }: Leaving): Promise<Call> {
   const listed = await truth.list({ limit: 10 });
   const runs = await Promise.all(listed.map(async ({ id }) => await runOf(truth, id)));

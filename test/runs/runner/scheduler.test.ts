@@ -80,7 +80,7 @@ describe("a schedule", () => {
     expect(world.asked).not.toContain("perform");
   });
 
-  it("starts once when two replicas look at once, even if the lock fails them", async () => {
+  it("starts once when two replicas check at once, even if the lock fails them", async () => {
     const { world, depsOf, keep, goTo, runIds } = await scheduledWorld();
     const other = depsOf(await world.begun(2));
     const timedLock = { ...other.timedLock, acquire: async (name: string) => ({ name, epoch: 0 }) };

@@ -36,7 +36,7 @@ export function tamperingContract(open: () => Promise<Victim> | Victim, tries = 
 
 type Edit = (entries: readonly ChainEntry[]) => readonly ChainEntry[];
 
-/** Edits what is stored, looks what `verify` says, and undoes the edit. */
+/** Edits what is stored, calls `verify`, and undoes the edit. */
 async function verifyAfter(victim: Victim, edit: Edit): Promise<number | undefined> {
   const entries = await victim.entries("R1");
   await victim.rewrite(edit(entries));

@@ -132,7 +132,7 @@ describe("the form that starts a runbook, played through the stand-in", () => {
     expect(Object.keys("errors" in outcome ? outcome.errors : {})).toEqual([field("grace"), field("ticket")]);
   });
 
-  it("starts no other text than the person saw: when the runbook changed meanwhile, they must look again", async () => {
+  it("starts no other text than the person saw: when the runbook changed meanwhile, they must review it again", async () => {
     let digest = "ab".repeat(32);
     await using world = await openWorld({ catalog: () => new Map([["rotate-keys", { runbook: rotate, digest }]]) });
     startable(world);

@@ -287,7 +287,7 @@ describe("/vault status", () => {
     expect(await type({ ...bot, insight }, "status")).toMatch(/_and \d+ more lines: name a cluster, or see <https/u);
   });
 
-  it("says what cannot be said, and when a cluster could not be looked at", async () => {
+  it("reports what is unknown, and when a cluster could not be polled", async () => {
     const bot = fakeBot();
     const [prod] = bot.clusters;
     if (prod === undefined) throw new Error("there is a cluster");

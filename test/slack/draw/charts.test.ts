@@ -17,7 +17,7 @@ const text = {
   inputs: { cluster: { type: "cluster" }, node: { type: "node" } },
 };
 
-const looked = Runbook.parse({
+const chartRunbook = Runbook.parse({
   ...text,
   id: "looked",
   steps: [
@@ -52,7 +52,7 @@ type AnyRun = OpenRun | FinishedRun;
 
 function runOf(...events: readonly RunEvent[]): AnyRun {
   const begun = started("R1");
-  const run = replay([{ ...begun, ...(begun.type === "RunStarted" ? { runbook: looked } : {}) }, ...events]);
+  const run = replay([{ ...begun, ...(begun.type === "RunStarted" ? { runbook: chartRunbook } : {}) }, ...events]);
   if (run.status === "none") throw new Error("the run did not start");
   return run;
 }

@@ -1,5 +1,5 @@
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
-import { showDetails } from "../../../src/slack/actions/look-into-run.ts";
+import { showDetails } from "../../../src/slack/actions/run-details.ts";
 import { fakeBot } from "../fake-bot.ts";
 
 /** What a click on Details shows, as JSON. */

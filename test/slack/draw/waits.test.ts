@@ -24,7 +24,7 @@ const find = (key: string, context: Partial<RunContext>) =>
   draw(atGate, context).messages.find((message) => message.key === key);
 
 describe("a question that nobody answers", () => {
-  it("is left alone at first, and looked at again when it is time to remind", () => {
+  it("is left alone at first, and checked again when it is time to remind", () => {
     expect(keysOf(atGate, after(4.9))).not.toContain(REMINDER);
     expect(draw(atGate, after(4.9)).againAt).toBe(POSTED + 5 * MINUTE);
   });

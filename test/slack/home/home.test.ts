@@ -17,7 +17,7 @@ describe("Home in Slack", () => {
     await bot.idle();
   });
 
-  it("shows what changed while the person looks, though nobody noted their Home", async () => {
+  it("shows what changed while the person has it open, though nobody noted their Home", async () => {
     await using world = await openWorld();
     const { slack, runs, bot, time } = world;
     await slack.as("U0BOB").openHome();

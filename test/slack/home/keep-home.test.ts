@@ -21,7 +21,7 @@ describe("opening Home", () => {
 });
 
 describe("keeping a Home true", () => {
-  it("publishes it once it was opened, and looks again ten seconds later", async () => {
+  it("publishes it once it was opened, and polls again ten seconds later", async () => {
     const { keeper, item, published } = homeWorld();
     expect(await keepHome(keeper, item())).toBe(GAP_MS);
     expect(published).toMatchObject([{ to: "U0BOB" }]);
@@ -31,14 +31,14 @@ describe("keeping a Home true", () => {
     const { world, keeper, item, published } = homeWorld();
     const opened = item();
     await keepHome(keeper, opened);
-    for (let look = 0; look < 5; look++) {
+    for (let poll = 0; poll < 5; poll++) {
       world.now += GAP_MS;
       await keepHome(keeper, opened);
     }
     expect(published).toHaveLength(1);
   });
 
-  it("shows a run that changed at the next look, though nobody noted it", async () => {
+  it("shows a run that changed at the next poll, though nobody noted it", async () => {
     const { world, keeper, item, published, happen } = homeWorld();
     const opened = item();
     await keepHome(keeper, opened);
@@ -74,7 +74,7 @@ describe("keeping a Home true", () => {
     expect(published).toHaveLength(2);
   });
 
-  it("stops looking ten minutes after it was opened", async () => {
+  it("stops polling ten minutes after it was opened", async () => {
     const { world, keeper, item } = homeWorld();
     const opened = item();
     await keepHome(keeper, opened);
@@ -84,7 +84,7 @@ describe("keeping a Home true", () => {
     expect(await keepHome(keeper, opened)).toBeUndefined();
   });
 
-  it("reads the state once for everybody who looks within five seconds", async () => {
+  it("reads the state once for everybody who views it within five seconds", async () => {
     const { world, keeper } = homeWorld();
     const watchers = ["U0ALICE", "U0BOB", "U0CAROL"];
     await Promise.all(

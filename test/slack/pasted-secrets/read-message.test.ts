@@ -75,14 +75,14 @@ describe("reading people's messages", () => {
     expect(refusals).toEqual(["secret"]);
   });
 
-  it("looks at edits too", async () => {
+  it("scans edits too", async () => {
     const bot = fakeBot();
     const { privateMessages } = bot;
     await readMessage(bot, edited);
     expect(privateMessages).toMatchObject([{ to: "U0ALICE", where: `C0INCIDENTS/${THREAD}` }]);
   });
 
-  it("looks at a cluster's own channel, and at messages outside threads", async () => {
+  it("scans a cluster's own channel, and messages outside threads", async () => {
     const bot = fakeBot({ channelOf });
     const { privateMessages } = bot;
     await readMessage(bot, { ...reply, channel: "C0STAGING", thread_ts: undefined });

@@ -6,7 +6,7 @@ import { finished, gateOpened, manualBegun, noted, runbook, started, T0 } from "
 import { buttonsOf, byKey, openWorld, textOf, until, type World } from "../world.ts";
 import { PNG } from "./attachments-world.ts";
 
-const looked = Runbook.parse({
+const chartRunbook = Runbook.parse({
   ...runbook,
   steps: [
     { id: "latency", title: "Latency of requests", check: "prometheus.query-range", with: { query: "up", unit: "s" } },
@@ -29,11 +29,11 @@ const result = {
   ],
 };
 
-/** A run that looked at a chart, and said so in `text`. */
-function looking(text = "▁▁▁▁▁▁▇▇"): readonly RunEvent[] {
+/** A run whose step produced a chart and reported `text`. */
+function chartEvents(text = "▁▁▁▁▁▁▇▇"): readonly RunEvent[] {
   const begun = started("R1");
   return [
-    ...(begun.type === "RunStarted" ? [{ ...begun, runbook: looked }] : []),
+    ...(begun.type === "RunStarted" ? [{ ...begun, runbook: chartRunbook }] : []),
     { type: "StepStarted", at: T0 + 1000, step: "latency", title: "Latency of requests" },
     { type: "StepSucceeded", at: T0 + 2000, step: "latency", result, text, by: undefined },
   ];
@@ -54,7 +54,7 @@ function hasImage(world: World): boolean {
 describe("a chart in a run's thread", () => {
   it("is really drawn below the step's text, and its alt text has the numbers", async () => {
     await using world = await openWorld({ drawChart });
-    world.runs.append("R1", ...looking(), ...gateOpened());
+    world.runs.append("R1", ...chartEvents(), ...gateOpened());
     await world.bot.idle();
     await until(() => hasImage(world));
     const blocks = JSON.stringify(stepOf(world)?.blocks);
@@ -69,7 +69,7 @@ describe("a chart in a run's thread", () => {
   it("holds up no gate: while it is drawn the gate is there", async () => {
     const endless = new Promise<Uint8Array>(() => {});
     await using world = await openWorld({ drawChart: async () => await endless });
-    world.runs.append("R1", ...looking(), ...gateOpened());
+    world.runs.append("R1", ...chartEvents(), ...gateOpened());
     await until(() => world.slack.messages().some(byKey("run:R1/gate:step_down.1")));
     expect(buttonsOf(world.slack.messages().find(byKey("run:R1/gate:step_down.1")))).toContain(
       "sealwatch.gate.approve",
@@ -81,8 +81,8 @@ describe("a chart in a run's thread", () => {
   it("is added later while Slack processes the file, and the text is shown meanwhile", async () => {
     await using world = await openWorld({ drawChart: async () => await Promise.resolve(PNG) });
     world.slack.holdFiles(true);
-    world.runs.append("R1", ...looking(), ...gateOpened());
-    // Refused with the picture at least once.
+    world.runs.append("R1", ...chartEvents(), ...gateOpened());
+    // Refused with the image at least once.
     await until(() =>
       world.slack.calls().some(({ method, error }) => method === "chat.update" && error === "invalid_blocks"),
     );
@@ -95,15 +95,15 @@ describe("a chart in a run's thread", () => {
   });
 
   it("is added to a task that ended while it was drawn", async () => {
-    const picture = Promise.withResolvers<Uint8Array>();
-    await using world = await openWorld({ drawChart: async () => await picture.promise });
+    const image = Promise.withResolvers<Uint8Array>();
+    await using world = await openWorld({ drawChart: async () => await image.promise });
     const task = () =>
       world.slack.messages().find(({ metadata }) => JSON.stringify(metadata).includes("manual:unseal"));
-    world.runs.append("R1", ...looking(), ...manualBegun());
+    world.runs.append("R1", ...chartEvents(), ...manualBegun());
     await until(() => task() !== undefined);
     world.runs.append("R1", finished());
     await until(() => buttonsOf(task()).length === 0);
-    picture.resolve(PNG);
+    image.resolve(PNG);
     await until(() => JSON.stringify(task()?.blocks).includes('"type":"image"'));
     expect(buttonsOf(task())).toEqual([]);
     expect(world.slack.files()).toHaveLength(1);
@@ -112,7 +112,7 @@ describe("a chart in a run's thread", () => {
   it("is left out when the bot may not upload: the text is posted, and nothing is retried", async () => {
     await using world = await openWorld({ drawChart: async () => await Promise.resolve(PNG) });
     world.slack.failNext("files.getUploadURLExternal", { error: "missing_scope" });
-    world.runs.append("R1", ...looking(), ...gateOpened());
+    world.runs.append("R1", ...chartEvents(), ...gateOpened());
     await world.bot.idle();
     world.runs.append("R1", ...noted());
     await world.bot.idle();
@@ -123,7 +123,7 @@ describe("a chart in a run's thread", () => {
 
   it("is drawn and uploaded once over a restart", async () => {
     await using world = await openWorld({ drawChart: async () => await Promise.resolve(PNG) });
-    world.runs.append("R1", ...looking(), ...gateOpened());
+    world.runs.append("R1", ...chartEvents(), ...gateOpened());
     await world.bot.idle();
     await until(() => hasImage(world));
     await world.restart();
@@ -137,7 +137,7 @@ describe("a chart in a run's thread", () => {
   it("leaves what is too long for a message as a file in the thread", async () => {
     await using world = await openWorld({ drawChart: async () => await Promise.resolve(PNG) });
     const text = Array.from({ length: 400 }, (_, line) => `lease ${line} of database/creds/readonly`).join("\n");
-    world.runs.append("R1", ...looking(text));
+    world.runs.append("R1", ...chartEvents(text));
     await world.bot.idle();
     await until(() => world.slack.files().some(({ snippetType }) => snippetType === "text"));
     const file = world.slack.files().find(({ snippetType }) => snippetType === "text");

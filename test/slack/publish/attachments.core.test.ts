@@ -43,7 +43,7 @@ const upload = (name: string): string => `files.${name}`;
 const countCalls = (calls: readonly { readonly method: string }[], method: string): number =>
   calls.filter((call) => call.method === method).length;
 
-describe("giving a message its pictures", () => {
+describe("attaching images to a message", () => {
   it("gives the message at once without them, and with them when asked again", async () => {
     await using world = await openAttachments();
     const first = await world.attachments.resolve(withChart, world.place);
@@ -90,7 +90,7 @@ describe("giving a message its pictures", () => {
     expect(countCalls(world.slack.calls(), upload("completeUploadExternal"))).toBe(1);
   });
 
-  it("shows another picture when the chart is another", async () => {
+  it("shows another image for another chart", async () => {
     await using world = await openAttachments();
     const first = imagesOf((await world.settle(withChart)).blocks);
     const second = imagesOf(
@@ -117,14 +117,14 @@ describe("giving a message its pictures", () => {
     expect(imagesOf((await young.attachments.resolve(withChart, young.place)).blocks)).toHaveLength(1);
   });
 
-  it("shows at most three pictures", async () => {
+  it("shows at most three images", async () => {
     await using world = await openAttachments();
     const charts = Array.from({ length: 5 }, (_, index) => ({ ...chart, title: `Leases ${index}` }));
     expect(imagesOf((await world.settle(wantedWith({ charts }))).blocks)).toHaveLength(3);
   });
 });
 
-describe("leaving a picture out", () => {
+describe("omitting an image", () => {
   it("says once that the bot may not upload, and tries again after ten minutes", async () => {
     await using world = await openAttachments({ scopes: ["chat:write"] });
     const charts = Array.from({ length: 3 }, (_, index) => ({ ...chart, title: `Leases ${index}` }));
@@ -170,7 +170,7 @@ describe("leaving a picture out", () => {
       method: upload("completeUploadExternal"),
       fault: { error: "file_type_not_allowed" } as const,
     },
-  ])("gives a picture up when $name", async ({ method, fault }) => {
+  ])("gives an image up when $name", async ({ method, fault }) => {
     await using world = await openAttachments();
     world.slack.failNext(method, fault);
     expect(imagesOf((await world.settle(withChart)).blocks)).toEqual([]);
@@ -187,7 +187,7 @@ describe("leaving a picture out", () => {
     },
   );
 
-  it("gives a picture up after forty uploads that failed, some forty minutes, and says so at their beginning and end", async () => {
+  it("gives an image up after forty uploads that failed, some forty minutes, and says so at their beginning and end", async () => {
     await using world = await openAttachments();
     for (let time = 0; time < 50; time++) world.slack.failNext(upload("getUploadURLExternal"), { status: 500 });
     expect(imagesOf((await world.settle(withChart)).blocks)).toEqual([]);
@@ -195,7 +195,7 @@ describe("leaving a picture out", () => {
     expect(world.logs).toHaveLength(2);
   });
 
-  it("brings picture and file, each once, when Slack was away for ten minutes", async () => {
+  it("delivers image and file, each once, when Slack was unavailable for ten minutes", async () => {
     await using world = await openAttachments();
     const wanted = wantedWith({ charts: [chart], file: { name: "leases.txt", text: "one\n" } });
     world.slack.down();
@@ -205,7 +205,7 @@ describe("leaving a picture out", () => {
       expect(imagesOf(blocks)).toEqual([]);
       expect(againMs).toBeGreaterThan(0);
       expect(againMs).toBeLessThanOrEqual(60_000);
-      // Real work goes on between two looks; virtual time passes only when nothing is under way.
+      // Real work goes on between two polls; virtual time passes only when nothing is under way.
       if (againMs !== 1000) {
         world.pass(againMs);
         away += againMs;
@@ -352,7 +352,7 @@ describe("uploading a file", () => {
   });
 });
 
-describe("keeping secrets out of pictures and files", () => {
+describe("keeping secrets out of images and files", () => {
   const canary = `hvs.${"A1b2C3d4".repeat(6)}`;
   const secretive: Chart = {
     title: `Leases of ${canary}`,

@@ -89,7 +89,7 @@ describe("sending", () => {
     expect(world.messages.all.size).toBe(2);
   });
 
-  it("posts again rather than never when it may not look (no history scope)", async () => {
+  it("posts again rather than never when it may not search (no history scope)", async () => {
     await using world = await openPress();
     world.slack.failNext("chat.postMessage", { status: 503 });
     world.slack.failNext("conversations.history", { error: "missing_scope" });

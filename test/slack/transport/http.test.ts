@@ -69,7 +69,7 @@ describe("a signed request", () => {
     expect(site.observer.acks).toEqual(["event"]);
   });
 
-  it("is not needed where slack only looks at the certificate, and nothing else of that counts", async () => {
+  it("is not needed where slack only checks the certificate, and nothing else of that counts", async () => {
     const { reached, register } = commands();
     await using site = await openSite(register);
     expect((await site.post(`ssl_check=1&${commandBody()}`)).status).toBe(200);

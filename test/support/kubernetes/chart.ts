@@ -21,7 +21,7 @@ export type ChartValues = {
 
 type Servers = { readonly product: ServerProduct; readonly image: string; readonly replicas: number };
 
-/** Creates what `helm install` of hashicorp/vault or openbao/openbao creates with raft, as far as sealwatch looks. */
+/** Creates what `helm install` of hashicorp/vault or openbao/openbao creates with raft, as far as sealwatch reads it. */
 export async function installChart(release: Release, servers: Servers, values: ChartValues): Promise<void> {
   const { api, namespace, name } = release;
   const labels = { "app.kubernetes.io/name": servers.product, "app.kubernetes.io/instance": name };

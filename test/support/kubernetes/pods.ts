@@ -174,9 +174,9 @@ function handlesOf(
     read: async () => await readSnapshot(release),
     pod,
     waitForPod: async (name, holds = isReady) => {
-      const look = async () =>
+      const poll = async () =>
         await pod(name).then((found) => (found !== undefined && holds(found) ? found : undefined));
-      return await waitFor(`the pod ${name} as expected`, look, { everyMs: 100 });
+      return await waitFor(`the pod ${name} as expected`, poll, { everyMs: 100 });
     },
     setImage: async (image) => await setImage(release, image),
     hold: async (name, until = "until released") => {

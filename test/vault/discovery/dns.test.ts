@@ -26,7 +26,7 @@ function resolverOf(answers: Answers): DnsResolver {
   };
 }
 
-async function look(answers: Answers, question: Partial<DnsQuestion> = {}) {
+async function poll(answers: Answers, question: Partial<DnsQuestion> = {}) {
   const manual = manualWorld();
   const discovery = createDnsDiscovery(
     { ...QUESTION, ...question },
@@ -80,11 +80,11 @@ describe("discovery of addresses", () => {
       expected: [node("10.0.0.7")],
     },
   ])("$name", async ({ found, expected }) => {
-    expect(await look({ addresses: found })).toEqual({ nodes: expected, stale: false });
+    expect(await poll({ addresses: found })).toEqual({ nodes: expected, stale: false });
   });
 
   it("expects the configured name in the certificates, and speaks by the configured scheme and port", async () => {
-    const { nodes } = await look(
+    const { nodes } = await poll(
       { addresses: v4("10.0.0.7") },
       { scheme: "http", port: 8210, serverName: "vault.example" },
     );
@@ -139,16 +139,16 @@ describe("discovery of services", () => {
       ],
     },
   ])("$name", async ({ found, expected }) => {
-    expect(await look({ services: found }, SRV)).toEqual({ nodes: expected, stale: false });
+    expect(await poll({ services: found }, SRV)).toEqual({ nodes: expected, stale: false });
   });
 
   it("expects the configured name in the certificates, else each host's own", async () => {
     const found = { services: [srv(host("vault-0"), 8200)] };
 
-    expect((await look(found, { ...SRV, serverName: "vault.example" })).nodes).toEqual([
+    expect((await poll(found, { ...SRV, serverName: "vault.example" })).nodes).toEqual([
       { ...node("vault-0"), serverName: "vault.example" },
     ]);
-    expect((await look(found, SRV)).nodes).toEqual([node("vault-0")]);
+    expect((await poll(found, SRV)).nodes).toEqual([node("vault-0")]);
   });
 });
 

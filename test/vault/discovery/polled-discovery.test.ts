@@ -11,18 +11,18 @@ type Answer = readonly DiscoveredNode[] | Error;
 /** A discovery that finds one answer after the other, every ten seconds. */
 function polled(...answers: Answer[]) {
   const manual = manualWorld();
-  let looks = 0;
-  const look = async (): Promise<readonly DiscoveredNode[]> => {
-    const answer = answers[looks++];
+  let polls = 0;
+  const poll = async (): Promise<readonly DiscoveredNode[]> => {
+    const answer = answers[polls++];
     if (answer === undefined) throw new Error("looked more often than the test expects");
     return await (answer instanceof Error ? Promise.reject(answer) : Promise.resolve(answer));
   };
-  const discovery = createPolledDiscovery({ kind: "dns", refreshMs: () => 10_000, look }, manual.world);
-  return { ...manual, discovery, looks: () => looks };
+  const discovery = createPolledDiscovery({ kind: "dns", refreshMs: () => 10_000, poll }, manual.world);
+  return { ...manual, discovery, looks: () => polls };
 }
 
 describe("a polled discovery", () => {
-  it("has no nodes and is stale until it looked, and start settles with the first look", async () => {
+  it("has no nodes and is stale until it has polled, and start settles with the first poll", async () => {
     const { discovery } = polled(ONE);
     expect(discovery.nodes()).toEqual([]);
     expect(discovery.status()).toEqual({ stale: true, lastSuccessAt: undefined });
@@ -34,7 +34,7 @@ describe("a polled discovery", () => {
     discovery.stop();
   });
 
-  it("looks again after its interval, and gives the same array until something else is found", async () => {
+  it("polls again after its interval, and gives the same array until something else is found", async () => {
     const { discovery, time } = polled(ONE, [...ONE], TWO);
     await discovery.start();
     const first = discovery.nodes();
@@ -48,7 +48,7 @@ describe("a polled discovery", () => {
     discovery.stop();
   });
 
-  it("keeps what it last found while it cannot look, marks it stale, says so once, and recovers", async () => {
+  it("keeps what it last found while it cannot poll, marks it stale, says so once, and recovers", async () => {
     const gone = failure("unreachable", "cannot look up vault in the DNS: ESERVFAIL; check the name server");
     const { discovery, time, logged } = polled(ONE, gone, gone, TWO);
     await discovery.start();
@@ -69,7 +69,7 @@ describe("a polled discovery", () => {
     discovery.stop();
   });
 
-  it("starts although the first look fails", async () => {
+  it("starts although the first poll fails", async () => {
     const { discovery } = polled(failure("not-found", "cannot look up vault"));
 
     await discovery.start();
@@ -78,10 +78,10 @@ describe("a polled discovery", () => {
     discovery.stop();
   });
 
-  it("looks no more once it was stopped, and takes no answer that was under way", async () => {
+  it("stops polling once stopped, and ignores a response that was in flight", async () => {
     const { promise, resolve } = Promise.withResolvers<typeof ONE>();
     const { world, time } = manualWorld();
-    const discovery = createPolledDiscovery({ kind: "dns", refreshMs: () => 10_000, look: () => promise }, world);
+    const discovery = createPolledDiscovery({ kind: "dns", refreshMs: () => 10_000, poll: () => promise }, world);
     void discovery.start();
 
     discovery.stop();
@@ -95,11 +95,11 @@ describe("a polled discovery", () => {
   it("ends the signal of a look that is under way when it is stopped", async () => {
     const { world } = manualWorld();
     const signals: AbortSignal[] = [];
-    const look = async (signal: AbortSignal): Promise<never> => {
+    const poll = async (signal: AbortSignal): Promise<never> => {
       signals.push(signal);
       return await new Promise(() => {});
     };
-    const discovery = createPolledDiscovery({ kind: "raft", refreshMs: () => 10_000, look }, world);
+    const discovery = createPolledDiscovery({ kind: "raft", refreshMs: () => 10_000, poll }, world);
     void discovery.start();
 
     discovery.stop();

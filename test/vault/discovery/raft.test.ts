@@ -18,8 +18,8 @@ type ReportedState = {
   readonly pinned?: string | null;
 };
 
-/** A look at a cluster of which vault-0 is configured and active. */
-async function look(
+/** A poll of a cluster of which vault-0 is configured and active. */
+async function poll(
   { members = [], said = "id-1", pinned = "id-1" }: ReportedState,
   change: Partial<RaftQuestion> = {},
 ) {
@@ -66,7 +66,7 @@ describe("discovery of raft's members", () => {
   });
 
   it("calls members that are not configured by their node ids, at the hosts of their cluster addresses", async () => {
-    const { nodes, stale } = await look({
+    const { nodes, stale } = await poll({
       members: [
         member("vault-0", "vault-0.vault-internal:8201"),
         member("vault-10", "vault-10.vault-internal:8201"),
@@ -84,26 +84,26 @@ describe("discovery of raft's members", () => {
   });
 
   it("knows a configured node by its host too, whatever id raft has for it", async () => {
-    const { nodes } = await look({ members: [member("3f0e2a9c", "vault-0.vault-internal:8201")] });
+    const { nodes } = await poll({ members: [member("3f0e2a9c", "vault-0.vault-internal:8201")] });
 
     expect(nodes).toEqual([]);
   });
 
   it("leaves out a member whose address is none", async () => {
-    const { nodes } = await look({ members: [member("vault-1", ""), member("vault-2", "vault-2:8201")] });
+    const { nodes } = await poll({ members: [member("vault-1", ""), member("vault-2", "vault-2:8201")] });
 
     expect(nodes.map(({ name }) => name)).toEqual(["vault-2"]);
   });
 
   it("asks no stranger with its token, and finds nothing by its word", async () => {
-    const { nodes, stale, asked, logged } = await look({ members: [member("evil", "evil:8201")], said: "id-2" });
+    const { nodes, stale, asked, logged } = await poll({ members: [member("evil", "evil:8201")], said: "id-2" });
 
     expect({ nodes, stale, asked }).toEqual({ nodes: [], stale: true, asked: [] });
     expect(logged).toEqual(["warn: cannot discover nodes, keeping the known ones"]);
   });
 
   it("believes the active node while no identity is known", async () => {
-    const { nodes } = await look({ members: [member("vault-1", "vault-1:8201")], pinned: null, said: "id-2" });
+    const { nodes } = await poll({ members: [member("vault-1", "vault-1:8201")], pinned: null, said: "id-2" });
 
     expect(nodes.map(({ name }) => name)).toEqual(["vault-1"]);
   });

@@ -8,8 +8,11 @@ import { openBaoForTest } from "../../support/openbao.ts";
 import { describeWith } from "../../support/real.ts";
 import { manualWorld } from "./world.ts";
 
-/** A look at a real cluster of which only the first node is configured, with a token that may read its members and nothing else. */
-async function lookAt(bao: OpenBaoCluster) {
+/**
+ * A poll of a real cluster of which only the first node is configured, with a token that may read its members and
+ * nothing else.
+ */
+async function startDiscovery(bao: OpenBaoCluster) {
   const policy = renderPolicy([{ path: "sys/storage/raft/configuration", capabilities: ["read"] }]);
   const token = await bao.createToken(policy);
   const configured = bao.nodes.slice(0, 1).map(({ name, address }) => ({ name, address, raftNodeId: name }));
@@ -34,8 +37,8 @@ describeWith(["openbao"], "discovery of a real cluster's members", () => {
   it("finds those that are not configured, the dead ones among them, and keeps them while nobody leads", async () => {
     await using bao = await openBaoForTest({ nodes: 3 });
     await bao.nodes[2]?.kill();
-    await using looked = await lookAt(bao);
-    const { discovery } = looked;
+    await using discovered = await startDiscovery(bao);
+    const { discovery } = discovered;
 
     const found = ["vault-1", "vault-2"].map((name) => ({
       name,
@@ -45,7 +48,7 @@ describeWith(["openbao"], "discovery of a real cluster's members", () => {
     expect(discovery.nodes()).toEqual(found);
     expect(discovery.status().stale).toBe(false);
     await bao.nodes[0]?.seal();
-    await looked.time.advance(30_000);
+    await discovered.time.advance(30_000);
     await waitFor("a look that failed", async () =>
       discovery.status().stale ? await Promise.resolve(true) : undefined,
     );

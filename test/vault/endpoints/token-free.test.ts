@@ -89,7 +89,7 @@ describe("sys/leader", () => {
 
   it("remembers since when it found a server without high availability serving, until it is found sealed", async () => {
     const seen: SeenServing = { since: undefined };
-    const look = async (health: object) => {
+    const poll = async (health: object) => {
       const answers = { "/v1/sys/leader": { ha_enabled: false }, "/v1/sys/health": { ...HEALTH, ...health } };
       await using server = await startRawServer((response, request) => {
         const body = answers[request.url as keyof typeof answers];
@@ -104,9 +104,9 @@ describe("sys/leader", () => {
     };
     const serves = (at: number) => ({ standby: false, server_time_utc: at });
 
-    expect(await look(serves(100))).toMatchObject({ isSelf: true, activeTime: undefined });
-    expect((await look(serves(130))).seenActiveTime).toBe("1970-01-01T00:01:40.000Z");
-    await expect(look({ sealed: true })).rejects.toMatchObject({ reason: "sealed" });
-    expect((await look(serves(190))).seenActiveTime).toBe("1970-01-01T00:03:10.000Z");
+    expect(await poll(serves(100))).toMatchObject({ isSelf: true, activeTime: undefined });
+    expect((await poll(serves(130))).seenActiveTime).toBe("1970-01-01T00:01:40.000Z");
+    await expect(poll({ sealed: true })).rejects.toMatchObject({ reason: "sealed" });
+    expect((await poll(serves(190))).seenActiveTime).toBe("1970-01-01T00:03:10.000Z");
   });
 });

@@ -182,7 +182,7 @@ describe("a denied call", () => {
     expect(world.calls.map(({ name }) => name)).toEqual(["login", "isValid", "login"]);
   });
 
-  it("means nothing when the policy lacks a line, and is looked into twice a minute at most", async () => {
+  it("means nothing when the policy lacks a line, and is checked twice a minute at most", async () => {
     const { token, world, time } = begin();
     for (let second = 0; second < 120; second += 1) {
       token.denied(await token.read());
@@ -360,7 +360,7 @@ async function scrape(token: LoginToken, world: TokenWorld): Promise<boolean> {
   return false;
 }
 
-/** 30 s until a 403 is looked into again, 30 s until the next login. */
+/** 30 s until a 403 is checked again, 30 s until the next login. */
 async function waitForScrape(token: LoginToken, world: TokenWorld, time: ManualTime): Promise<boolean> {
   for (let second = 0; second < 65; second += 1) {
     if (await scrape(token, world)) return true;

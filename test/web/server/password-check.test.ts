@@ -69,7 +69,7 @@ describe("createPasswordCheck", () => {
     expect(compared).toEqual(["right", "right"]);
   });
 
-  it("looks again when the hash changed", async () => {
+  it("checks again when the hash changed", async () => {
     const { check } = counting();
 
     expect(await check(new Map([["a", new Secret("hash of one")]]), { user: "a", password: "one" })).toBe("right");

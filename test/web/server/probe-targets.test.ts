@@ -14,7 +14,7 @@ const NEVER = new AbortController().signal;
 
 function probesOf(url: string, target: Partial<ProbeTarget> = {}) {
   let now = 0;
-  // Time goes on by a quarter of a second each time that somebody looks.
+  // The clock advances by 250 ms on each read.
   const clock = { now: () => (now += 250) };
   return createHttpProbes([{ name: "website", url, timeout: LONG_MS, ...target }], clock);
 }

@@ -45,7 +45,7 @@ async function configOf(text: string): Promise<WebConfig> {
   return loading.value;
 }
 
-/** A server that says "inside"; `change` gives it another configuration at the next look. */
+/** A server that says "inside"; `change` gives it another configuration at the next reload check. */
 async function start(text: string) {
   let config = await configOf(text);
   let next = config;
@@ -207,7 +207,7 @@ describeWith(["openssl"], "a server that asks for client certificates", () => {
       client: "stranger",
       allowed: false,
     },
-  ])("looks for client_allowed_sans: $name", async ({ sans, client, allowed }) => {
+  ])("checks client_allowed_sans: $name", async ({ sans, client, allowed }) => {
     const { url } = await start(
       `${TLS}  client_auth_type: RequireAndVerifyClientCert\n  client_ca_file: ca.crt\n  client_allowed_sans: ${sans}\n`,
     );

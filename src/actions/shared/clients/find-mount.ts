@@ -32,7 +32,7 @@ export function mountOf(mounts: readonly Mount[], typed: string): Mount | undefi
   );
 }
 
-/** Looks into child namespaces only if the cluster's own has no such mount. `unread`: the token may not list mounts. */
+/** Searches child namespaces only if the cluster's own has no such mount. `unread`: the token may not list mounts. */
 export async function findMount(
   context: ActionContext,
   active: VaultNode,

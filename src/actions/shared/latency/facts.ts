@@ -63,7 +63,7 @@ export type Follower = {
   readonly trips?: Spent | undefined;
 };
 
-/** The requests that were in flight when we looked. */
+/** The requests that were in flight during the measurement. */
 export type Crowd = {
   /** Their average number, without our own. */
   readonly atOnce: number;
@@ -185,7 +185,7 @@ function sum(numbers: readonly number[]): number {
 }
 
 /** One node's requests in flight at one moment (Unix milliseconds on our clock). */
-export type Look = { readonly at: number; readonly requests: readonly InFlightRequest[] };
+export type InFlightSample = { readonly at: number; readonly requests: readonly InFlightRequest[] };
 
 /** What sealwatch requests while it measures, and what load balancers and monitors poll. */
 const NOT_CLIENTS = [
@@ -207,9 +207,9 @@ type Mounts = {
 };
 
 /** Summarises the requests in flight; undefined if they could never be read. */
-export function crowdOf(looks: readonly Look[], { paths, perSecond }: Mounts): Crowd | undefined {
-  if (looks.length === 0) return undefined;
-  const others = looks.map(({ at, requests }) => ({
+export function crowdOf(samples: readonly InFlightSample[], { paths, perSecond }: Mounts): Crowd | undefined {
+  if (samples.length === 0) return undefined;
+  const others = samples.map(({ at, requests }) => ({
     at,
     requests: requests.filter(({ path }) => !NOT_CLIENTS.includes(path)),
   }));
@@ -226,7 +226,7 @@ export function crowdOf(looks: readonly Look[], { paths, perSecond }: Mounts): C
     mountPerSecond: perSecond(mount),
   };
   return {
-    atOnce: all.length / looks.length,
+    atOnce: all.length / samples.length,
     oldestMs: oldestOf(others),
     busiest: all.length === 0 ? undefined : busiest,
   };
@@ -255,8 +255,8 @@ function mountOf(path: string, paths: readonly string[]): string {
   return `${parts.slice(0, parts[0] === "auth" ? 2 : 1).join("/")}/`;
 }
 
-function oldestOf(looks: readonly Look[]): number {
-  const ages = looks.flatMap(({ at, requests }) =>
+function oldestOf(samples: readonly InFlightSample[]): number {
+  const ages = samples.flatMap(({ at, requests }) =>
     requests.flatMap(({ startedAtSeconds }) => (startedAtSeconds === undefined ? [] : [at - startedAtSeconds * 1000])),
   );
   return Math.max(0, ...ages);

@@ -15,7 +15,7 @@ import {
   spentOn,
   type Follower,
   type LatencyFacts,
-  type Look,
+  type InFlightSample,
   type NoMetrics,
   type Timed,
 } from "./facts.ts";
@@ -65,7 +65,7 @@ export async function measureLatency(context: ActionContext): Promise<Measured> 
       followers: rounds.followers.map(({ node, timed }) =>
         followerOf({ name: node.name, raftId: raftIdOf(node), timed, first, last, seconds }),
       ),
-      crowd: crowdOf(rounds.looks, { paths, perSecond }),
+      crowd: crowdOf(rounds.observations, { paths, perSecond }),
       host: hostBetween(first.host, last.host),
     },
   };
@@ -124,7 +124,7 @@ type Rounds = {
   readonly health: Timed;
   readonly read: Timed;
   readonly followers: readonly { readonly node: VaultNode; readonly timed: Timed }[];
-  readonly looks: readonly Look[];
+  readonly observations: readonly InFlightSample[];
 };
 
 /** After two unanswered requests the result is clear, and more would only cost time. */
@@ -137,7 +137,7 @@ const ENOUGH_UNANSWERED = 2;
 async function askInRounds(context: ActionContext, { leader, others, begun }: Asked): Promise<Rounds> {
   const [health, read] = [new Stopwatch(), new Stopwatch()];
   const theirs = others.map((node) => ({ node, watch: new Stopwatch() }));
-  const looks: Look[] = [];
+  const observations: InFlightSample[] = [];
   for (let round = 0; round * ROUND_MS < ROUNDS_MS && context.clock.now() - begun < ROUNDS_MS; round++) {
     if (read.timed().unanswered >= ENOUGH_UNANSWERED) break;
     await pause(context, begun + round * ROUND_MS - context.clock.now());
@@ -152,12 +152,12 @@ async function askInRounds(context: ActionContext, { leader, others, begun }: As
             await watch.time(context, async () => await node.read(tokenLookupSelf, nodeRead(context))),
         ),
     ]);
-    if (typeof requests !== "string") looks.push({ at: context.clock.now(), requests });
+    if (typeof requests !== "string") observations.push({ at: context.clock.now(), requests });
   }
   const followers = theirs
     .filter(({ watch }) => watch.serves)
     .map(({ node, watch }) => ({ node, timed: watch.timed() }));
-  return { health: health.timed(), read: read.timed(), followers, looks };
+  return { health: health.timed(), read: read.timed(), followers, observations };
 }
 
 /** A failure with one of these reasons is still an answer, and is timed as one. */

@@ -3,10 +3,10 @@ import type { V1Container, V1NetworkPolicy, V1Pod } from "@kubernetes/client-nod
 import type { ScratchPod } from "../../../config/sections/backup/scratch-pod.ts";
 import { API_ADDRESS, SCRATCH, SEAL_FILE, SUPERVISOR, WITNESS, WITNESS_PORTS } from "./scripts.ts";
 
-/** An address of the key service, as sealwatch has looked it up. `name` is undefined if `allow` gave the address. */
+/** An address of the KMS, as sealwatch has resolved it. `name` is undefined if `allow` gave the address. */
 export type KeyServiceAddress = { readonly name: string | undefined; readonly ip: string; readonly port: number };
 
-/** All that decides what a drill's objects look like. */
+/** The inputs of a drill's manifests. */
 export type Blueprint = {
   /** The name of the copy's Pod and of the NetworkPolicy. */
   readonly name: string;

@@ -14,7 +14,7 @@ type Watched = {
   readonly signal: AbortSignal;
 };
 
-const LOOK_MS = 2000;
+const POLL_MS = 2000;
 const HEARTBEAT_MS = 15_000;
 
 export async function findTrouble({
@@ -54,7 +54,7 @@ export function watchCopy(watched: Watched, troubles: Troubles): void {
     }
   };
   void repeat(HEARTBEAT_MS, async () => await namespace.exec(name, HEARTBEAT, signal));
-  void repeat(LOOK_MS, async () => {
+  void repeat(POLL_MS, async () => {
     const trouble = await findTrouble(watched).catch(troubles.noteFailure);
     if (trouble !== undefined) troubles.note(trouble);
     if (troubles.first() !== undefined) await namespace.deletePod(name, signal);

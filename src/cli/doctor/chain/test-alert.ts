@@ -158,11 +158,11 @@ async function findCard({ view }: Trip, group: AlertGroup, state: "live" | "reso
   return card?.ts !== undefined && card.digest.startsWith(state) ? true : undefined;
 }
 
-async function poll<T>({ signal }: Trip, limitMs: number, look: () => Promise<T | undefined>): Promise<T | undefined> {
+async function poll<T>({ signal }: Trip, limitMs: number, check: () => Promise<T | undefined>): Promise<T | undefined> {
   const until = steadyClock.now() + limitMs;
   for (;;) {
     if (signal.aborted) throw refusal("the test was interrupted; run it again");
-    const found = await look();
+    const found = await check();
     if (found !== undefined || steadyClock.now() >= until) return found;
     await sleep(POLL_MS);
   }

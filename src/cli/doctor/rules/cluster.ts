@@ -1,7 +1,7 @@
 import { formatGap, singleAddressGaps } from "../../../diagnosis/gaps.ts";
 import { viewOf } from "../../../diagnosis/lead.ts";
 import { MAX_CLOCK_SKEW_SECONDS } from "../../../diagnosis/limits.ts";
-import { claimOf, type NodeView } from "../../../diagnosis/picture.ts";
+import { claimOf, type NodeView } from "../../../diagnosis/observation.ts";
 import { PROBLEMS } from "../../../diagnosis/problems/index.ts";
 import { buildStatusView, unknownLines, unknownWorthSaying } from "../../../diagnosis/status-view.ts";
 import { sameServer } from "../../../lib/address.ts";

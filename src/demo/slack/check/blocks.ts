@@ -96,7 +96,7 @@ const inputElement = kinds("element", {
   }),
 });
 
-/** A block can only show a picture whose upload is complete and which Slack has processed. */
+/** A block can only show an image whose upload is complete and which Slack has processed. */
 const slackFile = object({ id: required(pattern(/^F[A-Z0-9]{8,}$/u, "a file id")) }, (file, at, { files, report }) => {
   if (files === undefined || !isPart(file)) return;
   const found = files.find(({ id }) => id === file["id"]);

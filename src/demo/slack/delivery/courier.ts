@@ -96,7 +96,7 @@ type EventFeedOptions = {
 
 /** The delay before each retry. */
 const RETRY_AFTER_MS = [0, 60_000, 5 * 60_000] as const;
-const LOOK_MS = 250;
+const POLL_MS = 250;
 
 type Unacked = { readonly payload: Part; readonly retry: Retry; readonly dueAt: number };
 
@@ -119,7 +119,7 @@ export function createEventFeed({ courier, workspace, app, clock }: EventFeedOpt
     for (const held of chosen) unacked.delete(held);
     await Promise.all(chosen.map(async ({ payload, retry }) => await deliver(payload, retry)));
   };
-  const timer = setInterval(() => void again(({ dueAt }) => dueAt <= clock.now()), LOOK_MS).unref();
+  const timer = setInterval(() => void again(({ dueAt }) => dueAt <= clock.now()), POLL_MS).unref();
   return {
     publish: async (event, { eventId = workspace.nextId("Ev"), retry = 0 } = {}) =>
       await deliver(

@@ -37,10 +37,10 @@ const BLOCKS = {
 };
 
 function image(block) {
-  const picture = element("img", "");
-  picture.src = `/files/${block.slack_file.id}`;
-  picture.alt = block.alt_text;
-  return element("figure", "picture", picture);
+  const img = element("img", "");
+  img.src = `/files/${block.slack_file.id}`;
+  img.alt = block.alt_text;
+  return element("figure", "picture", img);
 }
 
 function plan({ title, tasks = [] }) {

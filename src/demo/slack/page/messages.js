@@ -50,13 +50,13 @@ function content(message, shell) {
 function attached(message, shell) {
   const files = shell.state().files.filter(({ id }) => message.files?.includes(id));
   return files.map((file) => {
-    const isPicture = file.preview === undefined;
+    const isImage = file.preview === undefined;
     const title = element("figcaption", "", file.title);
-    if (!isPicture) return element("figure", "file", title, element("pre", "", file.preview));
-    const picture = element("img", "");
-    picture.src = `/files/${file.id}`;
-    picture.alt = file.altText ?? file.title;
-    return element("figure", "picture", title, picture);
+    if (!isImage) return element("figure", "file", title, element("pre", "", file.preview));
+    const img = element("img", "");
+    img.src = `/files/${file.id}`;
+    img.alt = file.altText ?? file.title;
+    return element("figure", "picture", title, img);
   });
 }
 

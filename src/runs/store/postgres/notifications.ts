@@ -54,7 +54,7 @@ export function createPostgresOutbox({ database, instance, notifier }: PostgresO
         againAt === undefined
           ? { text: REMOVE, values: [subject, revision] }
           : { text: PUT_ASIDE, values: [subject, revision, againAt] };
-      // A retry may return false for a row that the first try removed. That is harmless: the caller looks again.
+      // A retry may return false for a row that the first try removed. That is harmless: the caller checks again.
       return (await database.ask({ what: "record what Slack shows", again: "once" }, statement)).length === 1;
     },
     async backlog(at) {

@@ -17,7 +17,7 @@ export type DrawOptions = { readonly timeoutMs?: number };
 
 /**
  * Draws a chart in a child process: a PNG of at most 300 kB, 1200 pixels wide and 500 to 1500 high, with at most ten
- * series of 200 points. Any data gives a picture. Throws `FailureError` if the process crashes or takes over 30 s.
+ * series of 200 points. Any data gives an image. Throws `FailureError` if the process crashes or takes over 30 s.
  */
 export async function drawChart(chart: Chart, { timeoutMs = TIMEOUT_MS }: DrawOptions = {}): Promise<Uint8Array> {
   // The child gets an empty environment, because ours holds secrets.

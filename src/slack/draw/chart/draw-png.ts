@@ -4,7 +4,7 @@ import { fitChart } from "../../../lib/chart/fit-chart.ts";
 import type { Frame } from "../../../lib/chart/layout.ts";
 import { dependencyFile } from "../../../lib/package/files.ts";
 
-/** Chosen for a phone that shows the picture 340 points wide. The PNG has 2.5 times as many pixels. */
+/** Chosen for a phone that shows the image 340 points wide. The PNG has 2.5 times as many pixels. */
 export const FRAME: Frame = { width: 480, margin: 14, plotHeight: 160, titleHeight: 34, lastValueHeading: "now" };
 
 /** Only noisy charts compress this badly. They are drawn again at half the size, which loses nothing readable. */
@@ -20,7 +20,7 @@ export async function drawPng(chart: Chart): Promise<Uint8Array> {
 async function toPng(svg: string, zoom: number): Promise<Uint8Array> {
   const { renderAsync } = await import("@resvg/resvg-js");
   const image = await renderAsync(svg, {
-    // No system fonts, so that the picture is the same on every machine.
+    // No system fonts, so that the image is the same on every machine.
     font: {
       loadSystemFonts: false,
       fontFiles: fonts(),

@@ -69,7 +69,7 @@ describe("files", () => {
     });
   });
 
-  it("cannot be shown while slack looks at them", async () => {
+  it("cannot be shown while slack processes them", async () => {
     await using slack = await openStandIn();
     slack.holdFiles(true);
     const id = await upload(slack);

@@ -5,7 +5,7 @@ import { requireBinary } from "../../../support/binaries.ts";
 import { describeWith } from "../../../support/real.ts";
 import { BUTTON_ROW, call, connect, lastPayload, MODAL, openStandIn, until, type Answer } from "../open-stand-in.ts";
 
-/** Chromium looks for its maker's hosts unless it is told not to. */
+/** Without these flags, Chromium contacts Google's hosts. */
 const QUIET = [
   "--no-sandbox",
   "--disable-gpu",
@@ -63,7 +63,7 @@ describeWith(["chromium"], "the stand-in's page in a browser", () => {
   });
   afterAll(async () => await browser.close());
 
-  async function look(
+  async function openPage(
     slack: SlackStandIn,
     query: string,
     size = SIZES[0],
@@ -79,7 +79,7 @@ describeWith(["chromium"], "the stand-in's page in a browser", () => {
   it.each(SIZES)("draws every block on $name, and nothing is wider than the screen", async (size) => {
     await using slack = await openStandIn({ clock: { now: () => Date.now() } });
     await call(slack, "chat.postMessage", { channel: "C1", text: "x", blocks: FULL });
-    const { page, complaints } = await look(slack, "", size);
+    const { page, complaints } = await openPage(slack, "", size);
     await page.waitForSelector(".message .plan");
     expect(await page.locator(".unknown").count()).toBe(0);
     expect(await page.locator("h3").first().textContent()).toContain("Sealed <img src=x>");
@@ -93,7 +93,7 @@ describeWith(["chromium"], "the stand-in's page in a browser", () => {
     await using slack = await openStandIn();
     const connection = await connect(slack);
     await call(slack, "chat.postMessage", { channel: "C1", text: "x", blocks: FULL });
-    const { page } = await look(slack, "");
+    const { page } = await openPage(slack, "");
     await page.getByRole("button", { name: "Stop" }).click();
     await page.getByRole("button", { name: "No" }).click();
     expect(connection.got).toHaveLength(1);
@@ -123,7 +123,7 @@ describeWith(["chromium"], "the stand-in's page in a browser", () => {
       if (type === "block_suggestion") return { options: [{ text: plain("vault-0"), value: "v0" }] };
       return type === "view_submission" ? { response_action: "errors", errors: { b: "not the name" } } : {};
     });
-    const { page } = await look(slack, "");
+    const { page } = await openPage(slack, "");
     await page.getByLabel("Message or command").fill("/vault x");
     await page.keyboard.press("Enter");
     await until(() => connection.got.length === 2);
@@ -149,7 +149,7 @@ describeWith(["chromium"], "the stand-in's page in a browser", () => {
     await call(slack, "chat.postMessage", { channel: "C1", text: "in the thread", thread_ts: ts });
     await call(slack, "views.publish", { user_id: "U1", view: { type: "home", blocks: BUTTON_ROW } });
     await call(slack, "chat.postEphemeral", { channel: "C1", user: "U1", text: "for you alone", thread_ts: ts });
-    const { page } = await look(slack, "");
+    const { page } = await openPage(slack, "");
     await page.getByText("1 reply").waitFor();
     expect(await page.getByText("for you alone").count()).toBe(0);
     await page.getByText("1 reply").click();

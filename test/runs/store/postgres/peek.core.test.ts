@@ -6,7 +6,7 @@ import { PASSED_DRILL } from "../../../backup/fake-watch.ts";
 import { describeWith } from "../../../support/real.ts";
 import { optionsFor, testServer } from "./test-database.ts";
 
-describeWith(["postgresql"], "looking into a PostgreSQL store", () => {
+describeWith(["postgresql"], "peeking into a PostgreSQL store", () => {
   const { server, open, emptyDatabase } = testServer();
 
   it("returns what the server knows of clusters", async () => {

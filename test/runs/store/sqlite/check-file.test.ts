@@ -65,24 +65,24 @@ describe("the watch on a file", () => {
     const time = createManualTime();
     const answers = [new Error("it is damaged"), undefined];
     let checks = 0;
-    const look = createFileWatch("sealwatch.db", time.clock, async () => {
+    const poll = createFileWatch("sealwatch.db", time.clock, async () => {
       const answer = answers[checks++];
       if (answer !== undefined) throw answer;
     });
-    const lookAfter = async (ms: number): Promise<void> => {
+    const pollAfter = async (ms: number): Promise<void> => {
       await time.advance(ms);
-      look();
+      poll();
     };
-    await lookAfter(59_000);
+    await pollAfter(59_000);
     expect(checks).toBe(0);
-    await lookAfter(1000);
+    await pollAfter(1000);
     await settled();
-    expect(look).toThrow("it is damaged");
-    await expect(lookAfter(86_399_000)).rejects.toThrow("it is damaged");
+    expect(poll).toThrow("it is damaged");
+    await expect(pollAfter(86_399_000)).rejects.toThrow("it is damaged");
     expect(checks).toBe(1);
-    await expect(lookAfter(1000)).rejects.toThrow("it is damaged");
+    await expect(pollAfter(1000)).rejects.toThrow("it is damaged");
     await settled();
-    look();
+    poll();
     expect(checks).toBe(2);
   });
 });

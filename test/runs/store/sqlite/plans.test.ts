@@ -6,7 +6,7 @@ import { temporaryFiles } from "./temporary-file.ts";
 
 const temporaryFile = temporaryFiles();
 
-/** What reads a table from one end to the other, and why that is right; the rest of the statement is not looked at. */
+/** The statements that scan a whole table, and why that is right; the rest of the statement is ignored. */
 const SCANS: readonly { readonly plan: string; readonly statement: RegExp; readonly because: string }[] = [
   {
     plan: "SCAN runs",

@@ -10,11 +10,11 @@ import { latency, wave } from "../../../lib/chart/charts.ts";
 type Footprint = { readonly heavy: readonly string[]; readonly globals: number };
 
 describe("drawing a chart in a process of its own", () => {
-  it("gives the same picture as drawing here", async () => {
+  it("gives the same image as drawing here", async () => {
     expect(Buffer.from(await drawChart(latency)).equals(await drawPng(latency))).toBe(true);
   });
 
-  it("gives the same picture of what JSON cannot hold", async () => {
+  it("gives the same image of what JSON cannot hold", async () => {
     const odd = wave((step) => (step % 5 === 0 ? Number.NaN : step % 7 === 0 ? Infinity : step));
     const chart: Chart = { ...latency, title: "\uD800", series: [{ name: "a", points: odd }] };
     expect(Buffer.from(await drawChart(chart)).equals(await drawPng(chart))).toBe(true);

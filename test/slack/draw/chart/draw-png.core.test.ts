@@ -13,7 +13,7 @@ function sizeOf(png: Uint8Array): { readonly width: number; readonly height: num
   return { width: bytes.readUInt32BE(16), height: bytes.readUInt32BE(20) };
 }
 
-/** Draws a chart and looks whether the picture is within its bounds; `width` is less for noise alone. */
+/** Draws a chart and checks that the image is within its bounds; `width` is less for noise alone. */
 async function sound(chart: Chart, width = 1200): Promise<void> {
   const png = await drawPng(chart);
   const size = sizeOf(png);
@@ -137,7 +137,7 @@ describe("drawing a PNG", () => {
     await sound(noise, 600);
   });
 
-  it("gives a picture within its bounds whatever the texts and numbers are", async () => {
+  it("gives an image within its bounds whatever the texts and numbers are", async () => {
     const text = fc.oneof(
       fc.string({ unit: "binary", maxLength: 60 }),
       fc.constantFrom("]]>", "</svg>", "&#0;", "{a|b}", "\uD800", "\uFFFE", "\u202E", "${x}"),

@@ -6,30 +6,30 @@ import { hangingLeader } from "./problems/hanging-leader.ts";
 import { nodeWithoutStorage } from "./problems/node-without-storage.ts";
 import { storageDown } from "./problems/storage-down.ts";
 
-export const SECOND_LOOK_AFTER_MS = 2000;
+export const SECOND_POLL_AFTER_MS = 2000;
 
 type Waiting = { readonly clock: Clock; readonly timers: Timers; readonly signal: AbortSignal };
 
-/** For a command that prints one result and exits, so that no later scrape corrects it. Looks at most three times. */
-export async function lookUntilDecided(
-  look: () => Promise<Judgement>,
+/** For a command that prints one result and exits, so that no later scrape corrects it. Polls at most three times. */
+export async function pollUntilDecided(
+  poll: () => Promise<Judgement>,
   { clock, timers, signal }: Waiting,
 ): Promise<Judgement> {
-  let judgement = await look();
-  if (needsSecondLook(judgement) && !mayBeOnlySlow(judgement)) {
-    await wait(SECOND_LOOK_AFTER_MS, timers, signal);
-    judgement = await look();
+  let judgement = await poll();
+  if (needsSecondPoll(judgement) && !mayBeOnlySlow(judgement)) {
+    await wait(SECOND_POLL_AFTER_MS, timers, signal);
+    judgement = await poll();
   }
   if (!mayBeOnlySlow(judgement)) return judgement;
   await wait(Math.max(0, judgement.at + DEVICE_MS - clock.now()), timers, signal);
-  return await look();
+  return await poll();
 }
 
 /**
  * An election briefly looks like an outage, so a sudden critical problem is checked again. Not if a node is silent: the
  * second look would wait for it as long as the first.
  */
-function needsSecondLook({ problems, unknown, nodes }: Judgement): boolean {
+function needsSecondPoll({ problems, unknown, nodes }: Judgement): boolean {
   const isQuick = nodes.every(({ contact }) => contact !== "silent" && contact !== "unreached");
   const isSudden = problems.some(({ severity, isSettled }) => severity === "critical" && !isSettled);
   return unknown.some(({ reason }) => reason === "needs-second-poll") || (isQuick && isSudden);

@@ -6,7 +6,7 @@ import type { FinishedRun, OpenRun } from "../engine/run.ts";
 import type { ClusterLocks } from "./ports.ts";
 import type { Timeline } from "./timeline.ts";
 
-type LookDeps = {
+type CallCheckDeps = {
   readonly timeline: Pick<Timeline, "load">;
   readonly locks: Pick<ClusterLocks, "list">;
   readonly holder: string;
@@ -18,7 +18,7 @@ type LookDeps = {
  * recorded, the run was aborted, lost its lock or was taken over, or the attempt's deadline has passed. Effects other
  * than `perform` may never change anything.
  */
-export async function lookBeforeCall(effect: Effect, runId: string, deps: LookDeps): Promise<void> {
+export async function checkBeforeCall(effect: Effect, runId: string, deps: CallCheckDeps): Promise<void> {
   const why = effect.type === "perform" ? await whyNotCall(effect, runId, deps) : "it is no call that people agreed to";
   if (why === undefined) return;
   throw new FailureError({
@@ -31,7 +31,7 @@ export async function lookBeforeCall(effect: Effect, runId: string, deps: LookDe
 type Call = Extract<Effect, { readonly type: "perform" }>;
 
 /** The run and the clock are checked last, so that a process that was suspended in here notices what changed. */
-async function whyNotCall(call: Call, runId: string, deps: LookDeps): Promise<string | undefined> {
+async function whyNotCall(call: Call, runId: string, deps: CallCheckDeps): Promise<string | undefined> {
   const held = (await deps.locks.list()).find(({ cluster }) => cluster === call.plan.cluster);
   const run = (await deps.timeline.load(runId))?.run;
   // The run's own `locked` is not enough: the lock may have been removed in the store.
@@ -43,7 +43,7 @@ async function whyNotCall(call: Call, runId: string, deps: LookDeps): Promise<st
 function whyNotByRun(
   { attempt }: Call,
   run: OpenRun | FinishedRun | undefined,
-  { holder, clock }: LookDeps,
+  { holder, clock }: CallCheckDeps,
 ): string | undefined {
   if (run?.status !== "open" || run.cancelling !== undefined) return "the run was ended before the call left";
   if (run.driver !== holder || run.epoch !== attempt.epoch) return "another instance carries the run by now";

@@ -37,7 +37,7 @@ function slow(readyAfter: number): Attachments & { asked: number; refusals: numb
   return attachments;
 }
 
-describe("a message with a file or picture", () => {
+describe("a message with a file or image", () => {
   it("goes out without waiting, and gets it when it is there, although its text never changes", async () => {
     const attachments = slow(2);
     await using world = await openPress({ publisher: { attachments } });

@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { createDiagnosis, createDiagnosisMemory, DIAGNOSIS_NATIVE } from "../../src/diagnosis/diagnosis.ts";
-import { lookUntilDecided } from "../../src/diagnosis/look-again.ts";
+import { pollUntilDecided } from "../../src/diagnosis/poll-until-decided.ts";
 import { auditDeviceBlocks } from "../../src/diagnosis/problems/audit-device-blocks.ts";
 import { slowRequests } from "../../src/diagnosis/problems/slow-requests.ts";
 import { createReads } from "../../src/exporter/cluster-reads.ts";
@@ -11,7 +11,7 @@ import type { VaultNode } from "../../src/vault/node.ts";
 import { fakeCluster } from "../exporter/cluster-fixture.ts";
 import { createManualTime } from "../runs/runner/manual-time.ts";
 
-/** The audited read takes `firstMs` at the first look, and `laterMs` from then on. */
+/** The audited read takes `firstMs` at the first poll, and `laterMs` from then on. */
 async function diagnose(firstMs: number, laterMs: number) {
   const { clock, timers, advance } = createManualTime();
   const { signal } = new AbortController();
@@ -28,12 +28,12 @@ async function diagnose(firstMs: number, laterMs: number) {
   };
   Object.assign(cluster.node("vault-0"), { read });
   const diagnosis = createDiagnosis(createDiagnosisMemory(), [auditDeviceBlocks, slowRequests]);
-  const look = async () => {
+  const poll = async () => {
     looks += 1;
-    return await diagnosis.look(createReads(cluster, { clock, signal, timeoutMs: 5500, native: DIAGNOSIS_NATIVE }));
+    return await diagnosis.poll(createReads(cluster, { clock, signal, timeoutMs: 5500, native: DIAGNOSIS_NATIVE }));
   };
 
-  const deciding = lookUntilDecided(look, { clock, timers, signal });
+  const deciding = pollUntilDecided(poll, { clock, timers, signal });
   await advance(0);
   for (let second = 0; second < 20; second++) await advance(1000);
   return { problems: (await deciding).problems.map(({ name }) => name), looks };
@@ -47,6 +47,6 @@ it.each([
   [20_000, 20_000, ["audit-device-blocks"], 2],
   [Infinity, Infinity, ["audit-device-blocks"], 2],
   [Infinity, 10, [], 2],
-])("takes audited reads of %d ms and then %d ms for %j, in %d looks", async (firstMs, laterMs, problems, looks) => {
+])("takes audited reads of %d ms and then %d ms for %j, in %d polls", async (firstMs, laterMs, problems, looks) => {
   expect(await diagnose(firstMs, laterMs)).toEqual({ problems, looks });
 });

@@ -34,7 +34,7 @@ export type NodeStatus = {
  */
 export type Silence = "silent" | "closed" | "unreached" | "refuses-us";
 
-/** One node at one look. Only a node that answers has a `word`. */
+/** One node at one poll. Only a node that responds has a status. */
 export type NodeView = {
   readonly name: string;
   readonly address: string;
@@ -59,7 +59,7 @@ export type NodeView = {
 );
 
 /** What the nodes report without a token, at one moment. */
-export type Look = {
+export type Observation = {
   readonly cluster: string;
   readonly at: Timestamp;
   readonly nodes: readonly NodeView[];
@@ -76,7 +76,7 @@ export function viewCluster(
   cluster: Pick<VaultCluster, "name" | "knownIdentity" | "expectedNodes"> & Placed,
   probes: readonly NodeProbe[],
   at: Timestamp,
-): Look {
+): Observation {
   const kinOf = judgeKin(cluster, probes);
   return {
     cluster: cluster.name,
@@ -90,7 +90,7 @@ export function viewCluster(
 
 type Placed = Pick<VaultCluster, "oneAddress" | "runsInPods" | "discovery">;
 
-export function viewPlacement({ oneAddress, runsInPods, discovery }: Placed): Pick<Look, "entry" | "pods"> {
+export function viewPlacement({ oneAddress, runsInPods, discovery }: Placed): Pick<Observation, "entry" | "pods"> {
   const found = discovery?.kind === "kubernetes" && !discovery.status().stale ? discovery.nodes() : undefined;
   const existing = found
     ?.filter(({ missing }) => missing === undefined || missing.hasPod === true)
