@@ -3,7 +3,7 @@ import type { DrillResult } from "../backup/drill/result.ts";
 import type { LastGood, LastGoodSearch } from "../backup/last-good.ts";
 import type { SnapshotTarget } from "../backup/snapshot-target.ts";
 import type { Diagnosis, LastProgress } from "../diagnosis/diagnosis.ts";
-import type { Judgement } from "../diagnosis/judge.ts";
+import type { Evaluation } from "../diagnosis/evaluate.ts";
 import type { KeyReport } from "../kms/report.ts";
 import type { Workload } from "../kubernetes/workload.ts";
 import type { Timestamp } from "../lib/clock.ts";
@@ -237,7 +237,7 @@ export type Investigations = {
 };
 
 /** Runs the diagnosis of a cluster. Never throws: what cannot be read is unknown. */
-export type PollCluster = (cluster: VaultCluster, options: { readonly signal: AbortSignal }) => Promise<Judgement>;
+export type PollCluster = (cluster: VaultCluster, options: { readonly signal: AbortSignal }) => Promise<Evaluation>;
 
 /** Where the configuration takes the token for reading from. What does not apply is empty. */
 export type TokenOrigin = {

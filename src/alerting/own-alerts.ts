@@ -2,7 +2,7 @@
  * The alerts that sealwatch raises itself. They are stored as groups like Alertmanager's, one for each alert name and
  * cluster, so they get the same cards. Only the diagnosis ends them.
  */
-import type { FoundProblem, Judgement } from "../diagnosis/judge.ts";
+import type { FoundProblem, Evaluation } from "../diagnosis/evaluate.ts";
 import { alertOf, isOver } from "../diagnosis/urgency.ts";
 import type { Timestamp } from "../lib/clock.ts";
 import { redact } from "../lib/secret.ts";
@@ -14,7 +14,7 @@ const TRAILS_MS = 120_000;
 
 export type Raising = {
   readonly store: AlertStore;
-  readonly judgement: Judgement;
+  readonly evaluation: Evaluation;
   /** The problems that may get a card. */
   readonly urgent: readonly FoundProblem[];
   /** Leaves out the silenced ones. It is not called without a new alert. */
@@ -22,15 +22,15 @@ export type Raising = {
 };
 
 /** Raises, updates and resolves one cluster's own alerts. Returns the groups that have changed. */
-export async function raiseAlerts({ store, judgement, urgent, unsilenced }: Raising): Promise<readonly AlertGroup[]> {
+export async function raiseAlerts({ store, evaluation, urgent, unsilenced }: Raising): Promise<readonly AlertGroup[]> {
   const firing = await store.firing();
-  const fresh = urgent.map((found) => toAlert(found, judgement)).filter((alert) => !hasCard(alert, firing));
+  const fresh = urgent.map((found) => toAlert(found, evaluation)).filter((alert) => !hasCard(alert, firing));
   const added = Map.groupBy(fresh.length === 0 ? [] : await unsilenced(fresh), keyOf);
-  const open = firing.filter((group) => isOwnGroup(group, judgement.cluster)).map(({ key }) => key);
+  const open = firing.filter((group) => isOwnGroup(group, evaluation.cluster)).map(({ key }) => key);
   const changed = new Map<string, AlertGroup>();
   for (const key of new Set([...added.keys(), ...open])) {
-    await store.put(groupOf(key, added.get(key) ?? [], judgement.at), (known, incoming) => {
-      const next = followGroup(known, incoming, judgement);
+    await store.put(groupOf(key, added.get(key) ?? [], evaluation.at), (known, incoming) => {
+      const next = followGroup(known, incoming, evaluation);
       if (next !== known) changed.set(key, next);
       return next;
     });
@@ -55,10 +55,10 @@ function hasCard(alert: AlertFact, groups: readonly AlertGroup[]): boolean {
   );
 }
 
-function toAlert(found: FoundProblem, judgement: Judgement): AlertFact {
+function toAlert(found: FoundProblem, evaluation: Evaluation): AlertFact {
   const { name, node, mount, severity, runbook = "diagnose", says, helps, since } = found;
-  const place = { vault_cluster: judgement.cluster, ...(node !== undefined && { vault_node: node }) };
-  const labels = { alertname: alertOf(found, judgement), severity, runbook, ...place, ...(mount && { mount }) };
+  const place = { vault_cluster: evaluation.cluster, ...(node !== undefined && { vault_node: node }) };
+  const labels = { alertname: alertOf(found, evaluation), severity, runbook, ...place, ...(mount && { mount }) };
   return {
     fingerprint: `${keyOf({ labels })}/${node ?? mount ?? ""}`,
     status: "firing",
@@ -70,24 +70,24 @@ function toAlert(found: FoundProblem, judgement: Judgement): AlertFact {
   };
 }
 
-function followGroup(known: AlertGroup | undefined, added: AlertGroup, judgement: Judgement): AlertGroup {
+function followGroup(known: AlertGroup | undefined, added: AlertGroup, evaluation: Evaluation): AlertGroup {
   const before = known?.status === "firing" ? known.alerts : [];
-  const alerts = new Map(before.map((alert) => [alert.fingerprint, followAlert(alert, judgement)]));
+  const alerts = new Map(before.map((alert) => [alert.fingerprint, followAlert(alert, evaluation)]));
   const endedAt = known?.status === "resolved" ? known.receivedAt : 0;
   for (const alert of added.alerts)
     if (alerts.get(alert.fingerprint)?.status !== "firing")
       alerts.set(alert.fingerprint, { ...alert, startsAt: Math.max(alert.startsAt, endedAt) });
-  const next = groupOf(added.key, [...alerts.values()], judgement.at);
+  const next = groupOf(added.key, [...alerts.values()], evaluation.at);
   const isSame = known !== undefined && JSON.stringify(next.alerts) === JSON.stringify(before);
   return isSame ? known : nextGroup(known, next, 0);
 }
 
-function followAlert(alert: AlertFact, judgement: Judgement): AlertFact {
+function followAlert(alert: AlertFact, evaluation: Evaluation): AlertFact {
   const { own, labels, annotations, fingerprint, status } = alert;
   if (own === undefined || status === "resolved") return alert;
-  const now = judgement.problems
+  const now = evaluation.problems
     .filter(({ severity }) => severity === "critical")
-    .map((found) => toAlert(found, judgement))
+    .map((found) => toAlert(found, evaluation))
     .find((each) => each.fingerprint === fingerprint);
   if (now !== undefined)
     return {
@@ -96,8 +96,8 @@ function followAlert(alert: AlertFact, judgement: Judgement): AlertFact {
       annotations: { ...annotations, ...now.annotations },
       own: { ...own, ...now.own },
     };
-  const hasEnded = isOver({ name: own.problem, node: labels["vault_node"], mount: labels["mount"] }, judgement);
-  return hasEnded ? { ...alert, status: "resolved", endsAt: judgement.at } : alert;
+  const hasEnded = isOver({ name: own.problem, node: labels["vault_node"], mount: labels["mount"] }, evaluation);
+  return hasEnded ? { ...alert, status: "resolved", endsAt: evaluation.at } : alert;
 }
 
 /**

@@ -1,4 +1,4 @@
-import type { Judgement } from "../diagnosis/judge.ts";
+import type { Evaluation } from "../diagnosis/evaluate.ts";
 import { followOnsets, needsFreshPoll, urgentProblems, WATCH_EVERY_MS, type Onsets } from "../diagnosis/urgency.ts";
 import { cacheAge, type Clock, type Timers, type Timestamp } from "../lib/clock.ts";
 import { toFailure } from "../lib/failure.ts";
@@ -20,7 +20,7 @@ const LOCK_MS = 15_000;
 export type WatchedCluster = {
   readonly name: string;
   /** `isFresh`: without the answers that looks share. */
-  readonly poll: (options: { readonly signal: AbortSignal; readonly isFresh: boolean }) => Promise<Judgement>;
+  readonly poll: (options: { readonly signal: AbortSignal; readonly isFresh: boolean }) => Promise<Evaluation>;
   /** When it was last diagnosed, for whomever. */
   readonly polledAt: () => Promise<Timestamp | undefined>;
 };
@@ -110,14 +110,14 @@ export class Watch {
     return at !== this.#last.get(name)?.at && cacheAge(at, this.#options.clock.now()) < UNSCRAPED_MS;
   }
 
-  async #look({ name, poll }: WatchedCluster, signal: AbortSignal): Promise<readonly [Judgement, Onsets]> {
+  async #look({ name, poll }: WatchedCluster, signal: AbortSignal): Promise<readonly [Evaluation, Onsets]> {
     const { posts, clock } = this.#options;
     const before = this.#last.get(name)?.onsets;
     const isFresh = posts && before !== undefined && needsFreshPoll(before, clock.now());
-    const judgement = await poll({ signal, isFresh });
-    const onsets = followOnsets(judgement, before);
-    this.#last.set(name, { at: judgement.at, onsets });
-    return [judgement, onsets];
+    const evaluation = await poll({ signal, isFresh });
+    const onsets = followOnsets(evaluation, before);
+    this.#last.set(name, { at: evaluation.at, onsets });
+    return [evaluation, onsets];
   }
 
   async #isWriter(): Promise<boolean> {
@@ -133,12 +133,12 @@ export class Watch {
     return this.#lock !== undefined;
   }
 
-  async #raise(judgement: Judgement, onsets: Onsets): Promise<void> {
+  async #raise(evaluation: Evaluation, onsets: Onsets): Promise<void> {
     const { posts, store, onGroup } = this.#options;
     const changed = await raiseAlerts({
       store: store.alerts,
-      judgement,
-      urgent: posts ? urgentProblems(judgement, onsets) : [],
+      evaluation,
+      urgent: posts ? urgentProblems(evaluation, onsets) : [],
       unsilenced: async (alerts) => await this.#unsilenced(alerts),
     });
     for (const group of changed) await onGroup(group);

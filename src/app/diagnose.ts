@@ -1,7 +1,7 @@
 import type { ActionServices, PollCluster } from "../actions/services.ts";
 import type { Config } from "../config/schema.ts";
 import { DIAGNOSIS_NATIVE, type Diagnosis } from "../diagnosis/diagnosis.ts";
-import type { Judgement } from "../diagnosis/judge.ts";
+import type { Evaluation } from "../diagnosis/evaluate.ts";
 import { pollUntilDecided, SECOND_POLL_AFTER_MS } from "../diagnosis/poll-until-decided.ts";
 import type { DiagnosisStore } from "../diagnosis/stored-memory.ts";
 import { createReads } from "../exporter/cluster-reads.ts";
@@ -80,9 +80,9 @@ export function createTerminalDiagnosis(
     readAnew: async (cluster, call) => {
       const poll = createPollCluster(open({ list: async () => [] }).forRuns, systemClock, TERMINAL_POLL_TIMEOUT_MS);
       for (let before = Infinity; ;) {
-        const judgement = await poll(cluster, call);
-        const left = judgement.clients?.dependencies?.filter(({ triedAt }) => triedAt === undefined).length ?? 0;
-        if (left === 0 || left >= before) return judgement;
+        const evaluation = await poll(cluster, call);
+        const left = evaluation.clients?.dependencies?.filter(({ triedAt }) => triedAt === undefined).length ?? 0;
+        if (left === 0 || left >= before) return evaluation;
         before = left;
       }
     },
@@ -121,7 +121,7 @@ export function peekClusters(
   };
 }
 
-export function twiceIf(isUndecided: (first: Judgement) => boolean, poll: PollCluster): PollCluster {
+export function twiceIf(isUndecided: (first: Evaluation) => boolean, poll: PollCluster): PollCluster {
   return async (cluster, options) => {
     const first = await poll(cluster, options);
     if (!isUndecided(first)) return first;

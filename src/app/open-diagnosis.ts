@@ -61,8 +61,8 @@ export function openDiagnosis(options: DiagnosisOptions): Diagnoses {
   // Without their collector, the watches of keys do not run.
   const shown = create(STORE_MS, () => !usedCollectors(config()).has("kms-key"));
   const poll: Diagnosis["poll"] = async (reads) => {
-    const [judgement, alerts] = await Promise.all([shown.poll(reads), readAlerts(options, reads.cluster.name)]);
-    return { ...judgement, alerts };
+    const [evaluation, alerts] = await Promise.all([shown.poll(reads), readAlerts(options, reads.cluster.name)]);
+    return { ...evaluation, alerts };
   };
   return {
     forScrapes: create(SCRAPE_STORE_MS, () => false),

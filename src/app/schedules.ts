@@ -22,7 +22,7 @@ export async function keepSchedules(served: Served, signal: AbortSignal): Promis
   const keep = async (schedule: Schedule): Promise<ScheduleState> => {
     const { name } = schedule;
     const before = schedules.states.find((state) => state.name === name);
-    const trouble = judgeSchedule(schedule, config, catalog)?.message;
+    const trouble = validateSchedule(schedule, config, catalog)?.message;
     if (trouble !== undefined && trouble !== before?.trouble)
       logger.error("a schedule is wrong and starts no run", { schedule: name, why: trouble });
     const scheduled = { ...scheduledOf(schedule), canStart: trouble === undefined };
@@ -63,7 +63,7 @@ function inputTexts({ inputs }: Schedule): Readonly<Record<string, string>> {
 }
 
 /** Says why the schedule's runbook cannot be started with its inputs, and which of its keys is to blame. */
-export function judgeSchedule(
+export function validateSchedule(
   schedule: Schedule,
   { clusters }: Pick<Config, "clusters">,
   { runbooks, broken }: Pick<LoadedCatalog, "runbooks" | "broken">,

@@ -13,7 +13,7 @@ import type { SlackBot } from "../slack/start-bot.ts";
 import { createLateHandler, type LateHandler } from "../slack/transport/transport.ts";
 import { createLifecycleRouter, startHealthServer, type Readiness } from "../web/server/lifecycle.ts";
 import { parseHealthListen } from "../web/server/listen.ts";
-import { judgeClient, type ClientVerdict } from "../web/server/node-server.ts";
+import { verifyClient, type ClientVerdict } from "../web/server/node-server.ts";
 import { startHttpServer, type HttpServer } from "../web/server/server.ts";
 import type { LateRuns } from "./late-runs.ts";
 import { partLines } from "./parts.ts";
@@ -94,7 +94,7 @@ function credentialsOf(section: NonNullable<Config["alertmanager"]>, { env, relo
     token: token && reading(token),
     basicAuth: basicAuth && { username: basicAuth.username, password: reading(basicAuth.password) },
     certificate:
-      clientSans && ((socket) => CERTIFICATE_REFUSALS[judgeClient(socket, reloadable.web?.current().tls, clientSans)]),
+      clientSans && ((socket) => CERTIFICATE_REFUSALS[verifyClient(socket, reloadable.web?.current().tls, clientSans)]),
   };
 }
 

@@ -38,7 +38,7 @@ const Accessor = z
 /** A live token to revoke. Approvers see its `id`, not its accessor. */
 const Item = z.strictObject({ id: z.int().min(1), accessor: Accessor, ...ACTOR_FIELDS });
 
-/** What was searched, so that a reviewer can judge what the list is based on. */
+/** The scope of the search, so that a reviewer can see what the list is based on. */
 const Source = z.strictObject({
   /** Size and SHA-256 are those of the original files, before unpacking. */
   files: z.array(z.strictObject({ name: z.string().min(1), bytes: z.int().min(0), sha256: Hash })).min(1),

@@ -79,7 +79,7 @@ export type BackupListing = {
   readonly previous: BackupObject | undefined;
   /** `newest` and the good backups before it, at most eight, newest first, each with another content. */
   readonly recent: readonly BackupObject[];
-  /** Judged by its name and size alone. Undefined if there is none, or if the place does not tell. */
+  /** Classified by its name and size alone. Undefined if there is none, or if the destination does not report it. */
   readonly oldest: BackupObject | undefined;
   /** Whether `latest` refers to the newest backup; undefined if there is no `latest`. */
   readonly pointerCurrent: boolean | undefined;
@@ -105,7 +105,7 @@ export type Suffixes = {
   readonly otherSuffix?: string | undefined;
 };
 
-/** The suffix by which to judge a name. */
+/** The suffix by which to classify a name. */
 export function suffixFor(name: string, { suffix, otherSuffix }: Suffixes): string {
   if (otherSuffix === undefined) return suffix;
   const lower = name.toLowerCase();

@@ -19,7 +19,7 @@ const DOUBTS: Partial<Record<Verification["result"], Doubt>> = {
   budget: "budget",
 };
 
-type Judged = { readonly object: BackupObject; readonly verification: Verification };
+type ObjectVerification = { readonly object: BackupObject; readonly verification: Verification };
 
 /** Moves damaged objects to `brokenSince`, so that the one before them becomes the newest backup. */
 export function applyVerifications(
@@ -49,7 +49,7 @@ export function applyVerifications(
  * After a damaged object the next one counts only once it has been read. Otherwise each damaged nightly backup would
  * end the alerts until it is found out.
  */
-function countedOf(all: readonly Judged[]) {
+function countedOf(all: readonly ObjectVerification[]) {
   const firstRead = all.findIndex(({ verification }) => verification.result !== "pending");
   return all
     .slice(all[firstRead]?.verification.result === "damaged" ? firstRead : 0)
@@ -74,7 +74,7 @@ function withOnly(listing: BackupListing, recent: readonly BackupObject[]): Back
   };
 }
 
-function toBroken({ object, verification }: Judged): BrokenBackup[] {
+function toBroken({ object, verification }: ObjectVerification): BrokenBackup[] {
   if (verification.result !== "damaged") return [];
   const { finding, why } = verification;
   return [{ name: object.name, modifiedMs: object.modifiedMs, flaw: "damaged", damage: { finding, why } }];

@@ -16,7 +16,7 @@ export type Verifier = {
    */
   readonly verify: (listing: BackupListing) => Promise<void>;
   /** The listing with what is known by now. Reads nothing. */
-  readonly judge: (listing: BackupListing) => VerifiedListing;
+  readonly evaluate: (listing: BackupListing) => VerifiedListing;
   /** What is known of one object by now. */
   readonly known: (object: BackupObject) => Verification;
   /** Reads one object now, from the same budget, unless its result is known. Never rejects. */
@@ -39,7 +39,7 @@ type VerifierUsage = {
   /** Since the start, failed reads included. */
   readonly readBytes: number;
   /** When an object was last found whole, damaged or foreign. */
-  readonly judgedAt: Timestamp | undefined;
+  readonly evaluatedAt: Timestamp | undefined;
 };
 
 type VerifierOptions = {
@@ -81,7 +81,7 @@ export function createVerifier(options: VerifierOptions): Verifier {
       wanted = listing;
       await (underWay ??= work());
     },
-    judge: (listing) => applyVerifications(listing, known),
+    evaluate: (listing) => applyVerifications(listing, known),
     known,
     read,
     usage,
@@ -102,7 +102,7 @@ function createReader(options: VerifierOptions, stop: AbortSignal): Reader {
   const { budgetBytes, clock } = options;
   const budget = createBudget(budgetBytes, clock);
   const results = new Map<string, Verification>();
-  let judgedAt: Timestamp | undefined;
+  let evaluatedAt: Timestamp | undefined;
   // A hung system call cannot be interrupted. Until it returns, no other object gets its turn.
   let hung: Verification | undefined;
   const known = (object: BackupObject): Verification => results.get(keyOf(object)) ?? hung ?? PENDING;
@@ -120,7 +120,7 @@ function createReader(options: VerifierOptions, stop: AbortSignal): Reader {
       const onStall = (why: string): void => void (hung = { result: "unreadable", why });
       const result = await verifyObject(object, { ...options, stop: signal, spend, onStall });
       hung = undefined;
-      if (isFinal(result)) judgedAt = clock.now();
+      if (isFinal(result)) evaluatedAt = clock.now();
       return result;
     };
     const found = stands ? before : (excuse ?? (await readNow()));
@@ -133,7 +133,7 @@ function createReader(options: VerifierOptions, stop: AbortSignal): Reader {
     known,
     attempt,
     read: async (object, asked) => await attempt(object, undefined, asked),
-    usage: () => ({ budgetBytes, readBytes: budget.total(), judgedAt }),
+    usage: () => ({ budgetBytes, readBytes: budget.total(), evaluatedAt }),
   };
 }
 

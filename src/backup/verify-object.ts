@@ -54,7 +54,7 @@ export async function verifyObject(object: BackupObject, reading: Reading): Prom
     const { index, seal } = await readBackup(asListed(), { signal });
     return { result: "verified", at: clock.now(), index, ...(seal && { seal }) };
   } catch (error) {
-    if (error instanceof NotWhole) return judgeFinding(error);
+    if (error instanceof NotWhole) return classifyFinding(error);
     return { result: "unreadable", why: stalling.signal.aborted ? stalled : toFailure(error).message };
   } finally {
     // Also ends the download of an object that was found damaged half-way.
@@ -64,6 +64,6 @@ export async function verifyObject(object: BackupObject, reading: Reading): Prom
   }
 }
 
-function judgeFinding({ finding, message }: NotWhole): Verification {
+function classifyFinding({ finding, message }: NotWhole): Verification {
   return finding === "foreign" ? { result: "foreign" } : { result: "damaged", finding, why: message };
 }

@@ -98,11 +98,11 @@ export function createBackupWatch(options: WatchOptions): BackupWatch {
     listings.start();
     drills?.start();
   };
-  const judged = (): BackupState =>
+  const verifiedState = (): BackupState =>
     verifier === undefined || state.listing === undefined
       ? state
-      : { ...state, listing: verifier.judge(state.listing) };
-  return { ...shown, destination: destination.name, state: judged, start, listNow: listings.hurry, stop };
+      : { ...state, listing: verifier.evaluate(state.listing) };
+  return { ...shown, destination: destination.name, state: verifiedState, start, listNow: listings.hurry, stop };
 }
 
 /** Logs when a failure begins, changes or ends, not at every listing. */

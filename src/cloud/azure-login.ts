@@ -2,7 +2,7 @@ import type { TokenCredential, TokenCredentialOptions } from "@azure/identity";
 import type { StorageSharedKeyCredential } from "@azure/storage-blob";
 import { Secret } from "../lib/secret.ts";
 import type { ProxyVariables } from "../lib/wire/proxy.ts";
-import { Judged } from "./cloud-failure.ts";
+import { ExplainedError } from "./cloud-failure.ts";
 import { awaitLogin, type CloudLimits } from "./cloud-transport.ts";
 
 /** Without a secret, Azure's default credential is used. A secret is read for each call. */
@@ -59,7 +59,7 @@ export function createEntraLogin(
 
 async function byKey(account: string, key: Secret): Promise<AzureLogin> {
   if (!/^[A-Za-z0-9+/]+={0,2}$/u.test(key.reveal()))
-    throw new Judged("denied", "azure.accountKey is not base64", "give the key alone, not a connection string");
+    throw new ExplainedError("denied", "azure.accountKey is not base64", "give the key alone, not a connection string");
   const { StorageSharedKeyCredential: SharedKey } = await import("@azure/storage-blob");
   return { by: "key", credential: new SharedKey(account, key.reveal()) };
 }
@@ -68,7 +68,7 @@ async function byKey(account: string, key: Secret): Promise<AzureLogin> {
 function bySas(written: Secret): AzureLogin {
   const query = written.reveal().slice(written.reveal().indexOf("?") + 1);
   if (/(?:^|&)sig=/u.test(query) && !/[;\s#]/u.test(query)) return { by: "sas", query: new Secret(query) };
-  throw new Judged("denied", "azure.sasToken is not a SAS token", "give the token alone: sv=…&sig=…");
+  throw new ExplainedError("denied", "azure.sasToken is not a SAS token", "give the token alone: sv=…&sig=…");
 }
 
 async function openIdentity(secret: string | undefined, options: EntraLoginOptions, limits: CloudLimits) {
@@ -89,7 +89,7 @@ async function openIdentity(secret: string | undefined, options: EntraLoginOptio
     });
   } catch {
     const advice = "check azure.tenantId, azure.clientId, AZURE_AUTHORITY_HOST and AZURE_TOKEN_CREDENTIALS";
-    throw new Judged("denied", "the settings of the login are not valid", advice);
+    throw new ExplainedError("denied", "the settings of the login are not valid", advice);
   }
 }
 
@@ -120,11 +120,15 @@ function explainLogin(error: unknown, otherWays: string): never {
   const number = /AADSTS\d{4,8}/u.exec(message ?? "")?.[0];
   if (number !== undefined) {
     const advice = "check the tenant, the client id, and the secret or the federated credential";
-    throw new Judged("denied", `Entra ID refused the login (${number})`, advice);
+    throw new ExplainedError("denied", `Entra ID refused the login (${number})`, advice);
   }
   if (name === "AggregateAuthenticationError" || name === "CredentialUnavailableError") {
     const why = "neither the environment nor a workload identity nor a managed identity gives a token";
-    throw new Judged("denied", why, `assign an identity, or give ${otherWays}`);
+    throw new ExplainedError("denied", why, `assign an identity, or give ${otherWays}`);
   }
-  throw new Judged("unreachable", "Entra ID gave no token", "check that the login service can be reached from here");
+  throw new ExplainedError(
+    "unreachable",
+    "Entra ID gave no token",
+    "check that the login service can be reached from here",
+  );
 }

@@ -8,12 +8,12 @@ export const NO_SUCH_OBJECT: Verdict = ["not-found", "there is no such object", 
 export const NAME_TAKEN: Verdict = ["refused", "there is an object of this name", "choose another name"];
 
 /** A failure that already has our own explanation. */
-export class Judged extends Error {
+export class ExplainedError extends Error {
   readonly verdict: Verdict;
 
   constructor(...verdict: Verdict) {
     super(verdict[1]);
-    this.name = "Judged";
+    this.name = "ExplainedError";
     this.verdict = verdict;
   }
 }
@@ -87,7 +87,7 @@ function verdictOn(error: unknown, { signal, explain }: Attempt): Verdict {
   }
   const refusal = findCause(error, Refusal);
   if (refusal !== undefined) return explain(refusal) ?? verdictOnStatus(refusal);
-  const known = findCause(error, Judged)?.verdict ?? verdictOnConnection(error);
+  const known = findCause(error, ExplainedError)?.verdict ?? verdictOnConnection(error);
   return known ?? ["invalid-answer", "the answer is not one of this service", WRONG_SERVER];
 }
 

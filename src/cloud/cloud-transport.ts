@@ -5,7 +5,7 @@ import { createBodyLimit } from "../lib/body-limit.ts";
 import { abortable } from "../lib/deadline.ts";
 import type { Dispatcher } from "../lib/wire/dispatcher.ts";
 import type { ProxyVariables } from "../lib/wire/proxy.ts";
-import { Judged, mayPass, Refusal, WRONG_SERVER } from "./cloud-failure.ts";
+import { ExplainedError, mayPass, Refusal, WRONG_SERVER } from "./cloud-failure.ts";
 
 export type CloudLimits = {
   readonly connectMs: number;
@@ -111,7 +111,7 @@ async function exchange(pool: Dispatcher, request: CloudRequest, options: Transp
   if (request.isDownload === true && status < 300) {
     if (status === 206 || !asksForRange(request)) return { status, headers, text: "", stream: response.body };
     response.body.destroy();
-    throw new Judged("invalid-answer", "the server sends the whole object instead of a range", WRONG_SERVER);
+    throw new ExplainedError("invalid-answer", "the server sends the whole object instead of a range", WRONG_SERVER);
   }
   const answer = { status, headers, text: await readText(response.body, options.limits.bodyBytes) };
   if (status < 300 || (status === RESUME_INCOMPLETE && "content-range" in request.headers)) return answer;
@@ -138,7 +138,7 @@ async function readText(body: AsyncIterable<Buffer>, maxBytes: number): Promise<
   const exceeded = createBodyLimit(maxBytes, MAX_VALUES);
   for await (const chunk of body) {
     const why = exceeded(chunk);
-    if (why !== undefined) throw new Judged("too-large", why, WRONG_SERVER);
+    if (why !== undefined) throw new ExplainedError("too-large", why, WRONG_SERVER);
     chunks.push(chunk);
   }
   return Buffer.concat(chunks).toString("utf8");
@@ -151,7 +151,7 @@ export async function awaitLogin<T>(login: Promise<T>, limits: CloudLimits, sign
     return await abortable(login, AbortSignal.any([signal, late]));
   } catch (error) {
     if (!late.aborted) throw error;
-    throw new Judged(
+    throw new ExplainedError(
       "timeout",
       "the login did not end in time",
       "check that the login service can be reached from here",

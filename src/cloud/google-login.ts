@@ -2,7 +2,7 @@ import type { AuthClient, AwsClientOptions, IdentityPoolClientOptions } from "go
 import { z } from "zod";
 import type { Secret } from "../lib/secret.ts";
 import type { ProxyVariables } from "../lib/wire/proxy.ts";
-import { Judged, verdictOnConnection } from "./cloud-failure.ts";
+import { ExplainedError, verdictOnConnection } from "./cloud-failure.ts";
 import { awaitLogin, type CloudLimits } from "./cloud-transport.ts";
 
 /** Without one of the two, the application default credentials are used. Both are called for each request. */
@@ -87,16 +87,16 @@ async function clientOfFile(json: string, send: Fetch): Promise<AuthClient> {
   return new JWT({ email, key, scopes: SCOPES, ...through(async (_url, init) => await send(tokenUrl, init)) });
 }
 
-function noCredentials(section: string): Judged {
-  return new Judged(
+function noCredentials(section: string): ExplainedError {
+  return new ExplainedError(
     "denied",
     "there are no usable credentials in GOOGLE_APPLICATION_CREDENTIALS, gcloud's folder or a metadata server",
     `give them there or as ${section}.credentialsFile`,
   );
 }
 
-function unusableFile(section: string): Judged {
-  return new Judged(
+function unusableFile(section: string): ExplainedError {
+  return new ExplainedError(
     "denied",
     `${section}.credentialsFile is neither a service account's key nor an external account`,
     "give the JSON file as Google made it",
@@ -111,7 +111,7 @@ async function readHeaders(client: AuthClient): Promise<Record<string, string>> 
   }
 }
 
-function loginFailure(error: unknown): Judged {
+function loginFailure(error: unknown): ExplainedError {
   const { response, code } = Object(error) as {
     response?: { status?: number; data?: { error?: unknown } };
     code?: unknown;
@@ -120,22 +120,22 @@ function loginFailure(error: unknown): Judged {
   if (status !== undefined) {
     const codeSuffix = typeof data?.error === "string" && /^[a-z_]{1,30}$/u.test(data.error) ? ` ${data.error}` : "";
     if (status === 429 || status >= 500)
-      return new Judged(
+      return new ExplainedError(
         status === 429 ? "rate-limited" : "server-error",
         `the login service said ${status}`,
         "try again",
       );
     const advice = "check that the key or the identity still exists, and this machine's clock";
-    return new Judged("denied", `the login was refused (${status}${codeSuffix})`, advice);
+    return new ExplainedError("denied", `the login was refused (${status}${codeSuffix})`, advice);
   }
   const connection = code === "ENOENT" || code === "EACCES" ? undefined : verdictOnConnection(error);
   if (connection !== undefined)
-    return new Judged(
+    return new ExplainedError(
       connection[0],
       `the login failed: ${connection[1]}`,
       "check that the login service can be reached from here",
     );
-  return new Judged(
+  return new ExplainedError(
     "denied",
     "the credentials give no token",
     "check their private key, or the token file that they name",

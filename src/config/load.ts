@@ -28,7 +28,7 @@ type ConfigSource = {
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly readers?: ConfigReaders;
   /** Further checks. Their problems get a line and column like all others. */
-  readonly alsoJudge?: (config: Config) => Promise<readonly ConfigProblem[]>;
+  readonly validateFurther?: (config: Config) => Promise<readonly ConfigProblem[]>;
 };
 
 /**
@@ -39,7 +39,7 @@ export type ConfigLoading =
   | { readonly ok: true; readonly config: Config; readonly warnings: readonly Finding[] }
   | { readonly ok: false; readonly findings: readonly Finding[]; readonly rest?: UsableRest };
 
-const DEFAULTS = { readers: diskReaders, alsoJudge: () => Promise.resolve([]) };
+const DEFAULTS = { readers: diskReaders, validateFurther: () => Promise.resolve([]) };
 
 /**
  * Loads and checks the configuration: its schema, its names, and the files and variables that it refers to. `BAO_*` and
@@ -73,7 +73,7 @@ async function loadStrictly(source: Source, text: string): Promise<ConfigLoading
     severity: "warning",
     message: `this address ${USERINFO_IGNORED}`,
   }));
-  return judged(config, [...dropped, ...problems], ({ path, on, rule, message }) => ({
+  return toLoadResult(config, [...dropped, ...problems], ({ path, on, rule, message }) => ({
     file,
     ...reading.positions.at(path, { on: on ?? "value" }),
     rule,
@@ -94,8 +94,12 @@ export async function loadImplicitConfig(given: Omit<ConfigSource, "file">): Pro
   const source = { ...DEFAULTS, ...given, file: DEFAULT_CONFIG_FILE };
   const found = configFromEnvironment(source.env);
   if (found === undefined) return undefined;
-  const { config, problems } = await judge(await withSavedToken(found, source.env, source.readers), source, undefined);
-  return judged(config, problems, ({ path, rule, message }) => ({
+  const { config, problems } = await validate(
+    await withSavedToken(found, source.env, source.readers),
+    source,
+    undefined,
+  );
+  return toLoadResult(config, problems, ({ path, rule, message }) => ({
     file: "environment",
     line: 1,
     column: 1,
@@ -111,10 +115,14 @@ export async function loadImplicitConfig(given: Omit<ConfigSource, "file">): Pro
 async function complete(written: Config, source: Source, isWhole: boolean): Promise<Filled> {
   const resolved = await resolvePaths(written, source);
   const filled = isWhole ? withEnvironment(resolved.config, source.env) : { config: resolved.config, problems: [] };
-  return await judge({ ...filled, problems: [...resolved.problems, ...filled.problems] }, source, source.file);
+  return await validate({ ...filled, problems: [...resolved.problems, ...filled.problems] }, source, source.file);
 }
 
-async function judge(filled: Filled, { env, readers, alsoJudge }: Source, file: string | undefined): Promise<Filled> {
+async function validate(
+  filled: Filled,
+  { env, readers, validateFurther }: Source,
+  file: string | undefined,
+): Promise<Filled> {
   // A cluster with a bad address has no nodes. Reporting that as well would mislead.
   if (filled.problems.some(({ severity }) => severity === "error")) return filled;
   const placed = await placeStore(filled.config.store, { file, address: filled.address, env, readers });
@@ -136,12 +144,12 @@ async function judge(filled: Filled, { env, readers, alsoJudge }: Source, file: 
     ...checkSlack(config),
     ...(config.schedule.length === 0 ? [] : (await import("./timetable.ts")).checkTimings(config.schedule)),
     ...(await checkFiles(config, { env, readers })),
-    ...(await alsoJudge(config)),
+    ...(await validateFurther(config)),
   ];
   return { config, problems };
 }
 
-function judged(
+function toLoadResult(
   config: Config,
   problems: readonly ConfigProblem[],
   findingOf: (problem: ConfigProblem) => Finding,

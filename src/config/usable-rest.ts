@@ -18,7 +18,7 @@ export type UsableRest = {
 };
 
 /** Completes and checks a configuration that fits the schema. `isWhole` is false if a cluster was left out. */
-type JudgeRest = (
+type ValidateConfig = (
   config: Config,
   isWhole: boolean,
 ) => Promise<{ readonly config: Config; readonly problems: readonly ConfigProblem[] }>;
@@ -75,7 +75,11 @@ type Problem = Pick<ConfigProblem | DocumentProblem, "path" | "on" | "rule" | "m
  * Leaves out invalid optional parts until the rest is valid. Undefined if a required part is invalid or no cluster is
  * left.
  */
-export async function findUsableRest(file: string, text: string, judge: JudgeRest): Promise<UsableRest | undefined> {
+export async function findUsableRest(
+  file: string,
+  text: string,
+  validate: ValidateConfig,
+): Promise<UsableRest | undefined> {
   const yaml = parseYaml(file, text);
   if (!yaml.ok) return undefined;
   const findingOf = ({ path, on, rule, message }: Problem): Finding => ({
@@ -87,7 +91,7 @@ export async function findUsableRest(file: string, text: string, judge: JudgeRes
   const removed = new Map<string, { readonly path: DocumentPath; readonly problems: Problem[] }>();
   for (;;) {
     const paths = [...removed.values()].map(({ path }) => path);
-    const found = await judgeWithout(yaml.value, paths, judge);
+    const found = await validateWithout(yaml.value, paths, validate);
     if (found.wrong.length === 0) {
       if (found.config === undefined) return undefined;
       const parts = [...removed.values()].map(({ path, problems }) => ({
@@ -110,24 +114,28 @@ export async function findUsableRest(file: string, text: string, judge: JudgeRes
   }
 }
 
-type Judged = {
+type ValidationResult = {
   readonly config: Config | undefined;
   readonly wrong: readonly Problem[];
   readonly warnings: readonly Problem[];
 };
 
 /** Checks the file without the removed parts. The paths of the problems refer to the whole file. */
-async function judgeWithout(whole: unknown, removed: readonly DocumentPath[], judge: JudgeRest): Promise<Judged> {
+async function validateWithout(
+  whole: unknown,
+  removed: readonly DocumentPath[],
+  validate: ValidateConfig,
+): Promise<ValidationResult> {
   const value = without(whole, removed);
   const parsed = Config.safeParse(value);
   const inWhole = <T extends Problem>(problem: T): T => ({ ...problem, path: pathInWhole(problem.path, removed) });
   if (!parsed.success) {
-    const judged = { schema: Config, value, choose: chooseSecretSource };
-    const wrong = parsed.error.issues.flatMap((issue) => explainIssue(issue, judged)).map(inWhole);
+    const context = { schema: Config, value, choose: chooseSecretSource };
+    const wrong = parsed.error.issues.flatMap((issue) => explainIssue(issue, context)).map(inWhole);
     return { config: undefined, wrong, warnings: [] };
   }
   const clusters = removed.filter((path) => path[0] === "clusters" && path.length === 2);
-  const { config, problems } = await judge(parsed.data, clusters.length === 0);
+  const { config, problems } = await validate(parsed.data, clusters.length === 0);
   const meant = problems.map(inWhole).filter((problem) => !isAboutRemoved(problem, removed));
   const isWrong = ({ severity, rule }: ConfigProblem): boolean =>
     severity === "error" && !RULES_FOR_LATER.includes(rule);

@@ -1,4 +1,4 @@
-import type { Judgement } from "./judge.ts";
+import type { Evaluation } from "./evaluate.ts";
 import { isLed } from "./lead.ts";
 
 /** A cluster's overall condition, which every interface shows first. */
@@ -14,7 +14,7 @@ type Signs = {
 };
 
 /** Down needs evidence of an outage, and Healthy needs every check. */
-export function conditionOf({ lead, problems, consequences }: Judgement, signs: Signs): Condition {
+export function conditionOf({ lead, problems, consequences }: Evaluation, signs: Signs): Condition {
   if (lead.by === "nobody" || [...problems, ...consequences].some(({ traits }) => traits?.impact === "outage"))
     return "Down";
   if (!isLed(lead)) return "Unknown";

@@ -13,7 +13,7 @@ import { FACTS, type FactName } from "./facts/index.ts";
 import type { Operations } from "./facts/operations.ts";
 import type { Progress } from "./facts/progress.ts";
 import { withLead } from "./heartbeats.ts";
-import { judge, type Judgement, type Memory } from "./judge.ts";
+import { evaluateCluster, type Evaluation, type Memory } from "./evaluate.ts";
 import { leaderOf } from "./lead.ts";
 import { viewCluster, type Observation } from "./observation.ts";
 import type { Problem, Seen } from "./problem.ts";
@@ -32,7 +32,7 @@ export type DiagnosisMemory = {
  */
 export type Diagnosis = {
   /** Never throws: what cannot be read is reported as unknown. */
-  readonly poll: (reads: Reads) => Promise<Judgement>;
+  readonly poll: (reads: Reads) => Promise<Evaluation>;
   readonly lastProgress: LastProgress;
   /** The storage and the members as they were last reported. Makes no request. */
   readonly lastLayout: (cluster: string) => Promise<Pick<Seen["last"], "layout" | "members" | "raftHistory">>;
@@ -119,11 +119,11 @@ export function createDiagnosis(
         facts,
         last: { ...before?.last, ...keptOf(facts) },
       };
-      const judged = judge(problems, seen, before);
+      const result = evaluateCluster(problems, seen, before);
       // Of two concurrent polls, keep the one that began later. A memory far in the future comes from a wrong clock.
       const ahead = ((await memory.load(cluster.name))?.at ?? at) - at;
-      if (ahead <= 0 || ahead > MAX_POLL_MS) memory.save(cluster.name, judged.memory);
-      return judged.judgement;
+      if (ahead <= 0 || ahead > MAX_POLL_MS) memory.save(cluster.name, result.memory);
+      return result.evaluation;
     },
   };
 }

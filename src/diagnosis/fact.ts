@@ -70,7 +70,7 @@ export type Fact<T> = {
   readonly isFirst?: (value: T) => boolean;
   /** Why the value shows that this setup does not report the fact; undefined if it does. */
   readonly whyNever?: (value: T) => string | undefined;
-  /** True if nothing shows that the cluster uses the feature. A denied read is then not judged, and not reported. */
+  /** True if nothing shows that the cluster uses the feature. A denied read is then not evaluated, and not reported. */
   readonly isOptional?: (before: T | undefined) => boolean;
 };
 

@@ -1,5 +1,5 @@
 import { LIST_NODES } from "../lib/out-of-reach.ts";
-import type { Judgement, UnknownProblem } from "./judgement.ts";
+import type { Evaluation, UnknownProblem } from "./evaluation.ts";
 
 /** The subjects that are unknown for one cause. */
 export type Gap = { readonly subjects: readonly string[]; readonly cause: string };
@@ -24,7 +24,7 @@ function causeOf(message: string): string {
 }
 
 /** One gap with all that the only configured address cannot show, or none. */
-export function singleAddressGaps({ topology: { entry }, unknown }: Judgement): readonly Gap[] {
+export function singleAddressGaps({ topology: { entry }, unknown }: Evaluation): readonly Gap[] {
   const hidden = [
     ...(entry?.hidesNodes === true ? ["the state of each node"] : []),
     ...(unknown.some(({ reason }) => reason === "needs-node-address") ? ["the leader's own metrics"] : []),

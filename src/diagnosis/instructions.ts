@@ -1,7 +1,7 @@
 import { exhaustive } from "../lib/exhaustive.ts";
 import { ALL_PROBLEMS, type Instruction } from "../lib/manual-remedy.ts";
 import { NON_MEMBER } from "../lib/raft.ts";
-import type { FoundProblem, Judgement } from "./judgement.ts";
+import type { FoundProblem, Evaluation } from "./evaluation.ts";
 import { isLed, viewOf } from "./lead.ts";
 import { isUnsealed } from "./node-state.ts";
 import { objectionsTo, type Objection } from "./objections.ts";
@@ -22,49 +22,49 @@ export function isAlwaysAllowed({ kind, outage, despite }: Instruction): boolean
  * Why a person must not carry out this instruction now, as text that follows "Do not stop vault-0:". What the work
  * itself does to its nodes is no reason.
  */
-export function objectToInstruction(whole: Judgement, asked: Asked): string | undefined {
+export function objectToInstruction(whole: Evaluation, asked: Asked): string | undefined {
   if (isAlwaysAllowed(asked)) return undefined;
-  const judgement = without(whole, ({ name }) => asked.despite?.includes(name) === true);
-  return objectToNonMembers(judgement, asked) ?? objectToKind(judgement, asked);
+  const evaluation = without(whole, ({ name }) => asked.despite?.includes(name) === true);
+  return objectToNonMembers(evaluation, asked) ?? objectToKind(evaluation, asked);
 }
 
 /** Unsealing without a node concerns all. `unseal` with an outage is part of a rebuild, whose nodes are empty. */
-function objectToNonMembers(judgement: Judgement, { kind, nodes, outage, despite = [] }: Asked): string | undefined {
+function objectToNonMembers(evaluation: Evaluation, { kind, nodes, outage, despite = [] }: Asked): string | undefined {
   if (kind === "stop" || kind === "wipe" || (kind === "unseal" && outage) || despite.includes(NON_MEMBER))
     return undefined;
-  const named = nodes.length === 0 && kind === "unseal" ? judgement.topology.nonMembers : nodes;
+  const named = nodes.length === 0 && kind === "unseal" ? evaluation.topology.nonMembers : nodes;
   return named
-    .filter((name) => viewOf(judgement.nodes, name)?.status?.state !== "uninitialized")
-    .filter((name) => !(kind === "unseal" && named.length === 1 && mayBeJoining(judgement, name)))
-    .map((name) => objectToOldData(judgement, name))
+    .filter((name) => viewOf(evaluation.nodes, name)?.status?.state !== "uninitialized")
+    .filter((name) => !(kind === "unseal" && named.length === 1 && mayBeJoining(evaluation, name)))
+    .map((name) => objectToOldData(evaluation, name))
     .find((why) => why !== undefined);
 }
 
-function objectToKind(judgement: Judgement, asked: Asked): string | undefined {
+function objectToKind(evaluation: Evaluation, asked: Asked): string | undefined {
   switch (asked.kind) {
     case "stop":
-      return objectToStop(judgement, asked);
+      return objectToStop(evaluation, asked);
     case "restart":
-      return objectToStart(judgement, asked) ?? objectToStop(judgement, asked);
+      return objectToStart(evaluation, asked) ?? objectToStop(evaluation, asked);
     case "wipe":
-      return objectToWipe(judgement, asked);
+      return objectToWipe(evaluation, asked);
     case "unseal":
-      return objectToUnseal(judgement, asked);
+      return objectToUnseal(evaluation, asked);
     case "peers.json":
-      return objectToRecovery(judgement, asked);
+      return objectToRecovery(evaluation, asked);
     default:
       return exhaustive(asked.kind);
   }
 }
 
 /** A rebuild initialises an empty node, and then unseals it. */
-function objectToUnseal(judgement: Judgement, { nodes, outage }: Asked): string | undefined {
-  const relevant = without(judgement, ({ traits }) => outage && traits?.expectedDuring === "rebuild");
+function objectToUnseal(evaluation: Evaluation, { nodes, outage }: Asked): string | undefined {
+  const relevant = without(evaluation, ({ traits }) => outage && traits?.expectedDuring === "rebuild");
   return describeWorst(forbidding(relevant, "unseal", nodes));
 }
 
-function forbidding(judgement: Judgement, remedy: Remedy, nodes: readonly string[]): readonly Objection[] {
-  return (nodes.length === 0 ? [undefined] : nodes).flatMap((node) => objectionsTo(judgement, remedy, node));
+function forbidding(evaluation: Evaluation, remedy: Remedy, nodes: readonly string[]): readonly Objection[] {
+  return (nodes.length === 0 ? [undefined] : nodes).flatMap((node) => objectionsTo(evaluation, remedy, node));
 }
 
 function describeWorst([worst]: readonly Objection[]): string | undefined {
@@ -72,28 +72,28 @@ function describeWorst([worst]: readonly Objection[]): string | undefined {
 }
 
 /** With auto-unseal, a start unseals. */
-function objectToStart(judgement: Judgement, { nodes }: Asked): string | undefined {
-  if (judgement.nodes.some(({ status }) => status?.seal?.type === "shamir" && !status.seal.recoverySeal))
+function objectToStart(evaluation: Evaluation, { nodes }: Asked): string | undefined {
+  if (evaluation.nodes.some(({ status }) => status?.seal?.type === "shamir" && !status.seal.recoverySeal))
     return undefined;
-  return describeWorst(forbidding(judgement, "unseal", nodes).filter(({ name }) => name === ON_PURPOSE));
+  return describeWorst(forbidding(evaluation, "unseal", nodes).filter(({ name }) => name === ON_PURPOSE));
 }
 
 /** A node that is down already costs nothing more, and the rest of the instruction brings it back. */
-function objectToStop(judgement: Judgement, { nodes, outage }: Asked): string | undefined {
-  const named = nodes.length === 0 && outage ? judgement.nodes.map(({ name }) => name) : nodes;
-  const running = named.filter((name) => !isDown(judgement, name));
+function objectToStop(evaluation: Evaluation, { nodes, outage }: Asked): string | undefined {
+  const named = nodes.length === 0 && outage ? evaluation.nodes.map(({ name }) => name) : nodes;
+  const running = named.filter((name) => !isDown(evaluation, name));
   if (named.length > 0 && running.length === 0) return undefined;
-  return describeWorst(againstRestart(judgement, running)) ?? (outage ? undefined : objectToLoss(judgement, running));
+  return describeWorst(againstRestart(evaluation, running)) ?? (outage ? undefined : objectToLoss(evaluation, running));
 }
 
 /** An accepted outage waives none of these. */
-function againstRestart(judgement: Judgement, nodes: readonly string[]): readonly Objection[] {
-  const relevant = without(judgement, ({ traits }) => traits?.protectsQuorum === true);
+function againstRestart(evaluation: Evaluation, nodes: readonly string[]): readonly Objection[] {
+  const relevant = without(evaluation, ({ traits }) => traits?.protectsQuorum === true);
   return forbidding(relevant, "restart", nodes);
 }
 
 /** A node that sealwatch cannot reach may still vote, unless the leader has lost it too or there is no leader. */
-function isDown({ nodes, lead, topology }: Judgement, name: string): boolean {
+function isDown({ nodes, lead, topology }: Evaluation, name: string): boolean {
   const view = viewOf(nodes, name);
   if (view === undefined || topology.entry?.hidesNodes === true) return false;
   if (view.contact === "answers") return !isUnsealed(view.status.state);
@@ -118,14 +118,14 @@ const STATE_PHRASES: Readonly<Record<Seat["state"], string>> = {
 };
 
 /** Why the others could not keep a leader without these nodes. */
-export function objectToLoss(judgement: Judgement, names: readonly string[]): string | undefined {
-  const { cluster, topology } = judgement;
+export function objectToLoss(evaluation: Evaluation, names: readonly string[]): string | undefined {
+  const { cluster, topology } = evaluation;
   const { ha, seats } = topology;
   const left = seats.map((seat): Seat => ({
     ...seat,
     health: counts(seat) && !names.includes(seat.name) ? "healthy" : "lost",
   }));
-  if (tally({ ha, seats: left }).tolerance >= unplaced(judgement, names)) return undefined;
+  if (tally({ ha, seats: left }).tolerance >= unplaced(evaluation, names)) return undefined;
   const harm = ha === "raft" ? `${cluster} would have no quorum` : `no other node of ${cluster} could take over`;
   const away = seats.filter((seat) => seat.voter && !counts(seat) && !names.includes(seat.name));
   if (away.length === 0) return `${harm}. That needs a planned outage.`;
@@ -134,7 +134,7 @@ export function objectToLoss(judgement: Judgement, names: readonly string[]): st
 }
 
 /** How many of these nodes have no known seat and may yet be voters. No name at all stands for any one voter. */
-function unplaced({ nodes, topology: { seats } }: Judgement, names: readonly string[]): number {
+function unplaced({ nodes, topology: { seats } }: Evaluation, names: readonly string[]): number {
   if (names.length === 0) return 1;
   const isNode = (name: string): boolean => viewOf(nodes, name) !== undefined;
   const areAllPlaced = seats.every(({ name }) => isNode(name));
@@ -142,15 +142,15 @@ function unplaced({ nodes, topology: { seats } }: Judgement, names: readonly str
 }
 
 /** The data of a stopped node counts too: it may go only while the others serve without it. */
-function objectToWipe(judgement: Judgement, asked: Asked): string | undefined {
-  const { cluster, lead, nodes: views } = judgement;
+function objectToWipe(evaluation: Evaluation, asked: Asked): string | undefined {
+  const { cluster, lead, nodes: views } = evaluation;
   const named = asked.nodes.length === 0 ? views.map(({ name }) => name) : asked.nodes;
   if (asked.outage) {
     const open = views.find((view) => named.includes(view.name) && isUnsealed(view.status?.state));
     if (open !== undefined) return `${open.name} is still running and unsealed.`;
     // The rebuild that follows must be able to start and unseal them.
-    const seals = forbidding(judgement, "unseal", named).filter(({ name }) => name === ON_PURPOSE);
-    return describeWorst([...seals, ...againstRestart(judgement, named)]);
+    const seals = forbidding(evaluation, "unseal", named).filter(({ name }) => name === ON_PURPOSE);
+    return describeWorst([...seals, ...againstRestart(evaluation, named)]);
   }
   const nodes = named.filter((name) => viewOf(views, name)?.status?.state !== "uninitialized");
   if (named.length > 0 && nodes.length === 0) return undefined;
@@ -158,41 +158,41 @@ function objectToWipe(judgement: Judgement, asked: Asked): string | undefined {
     return `${cluster} has no known leader, so this data may be needed. Bring the other nodes back first.`;
   if (nodes.includes(lead.node)) return `${lead.node} is the active node.`;
   // While the node stops, starts and joins, it has problems of its own.
-  const problems = forbidding(asked.begun ? apartFrom(judgement, nodes) : judgement, "remove", nodes);
-  const members = nodes.filter((name) => judgement.topology.seats.some((seat) => seat.name === name));
-  const loss = members.length === 0 ? undefined : objectToLoss(judgement, members);
-  const known = nodes.filter((name) => !hasLeft(judgement, name));
+  const problems = forbidding(asked.begun ? apartFrom(evaluation, nodes) : evaluation, "remove", nodes);
+  const members = nodes.filter((name) => evaluation.topology.seats.some((seat) => seat.name === name));
+  const loss = members.length === 0 ? undefined : objectToLoss(evaluation, members);
+  const known = nodes.filter((name) => !hasLeft(evaluation, name));
   return (
     describeWorst(problems) ??
     loss ??
-    (known.length === 0 ? undefined : objectToStop(judgement, { ...asked, nodes: known }))
+    (known.length === 0 ? undefined : objectToStop(evaluation, { ...asked, nodes: known }))
   );
 }
 
 /** Discovery drops a node that raft has removed. It has no vote if every member is another node. */
-function hasLeft({ nodes, members, topology: { entry } }: Judgement, name: string): boolean {
+function hasLeft({ nodes, members, topology: { entry } }: Evaluation, name: string): boolean {
   if (viewOf(nodes, name) !== undefined || name === entry?.name || members === undefined) return false;
   return members.value.length > 0 && members.value.every(({ id, node }) => node !== undefined && id !== name);
 }
 
-function apartFrom(judgement: Judgement, names: readonly string[]): Judgement {
-  return without(judgement, ({ node }) => names.includes(node ?? ""));
+function apartFrom(evaluation: Evaluation, names: readonly string[]): Evaluation {
+  return without(evaluation, ({ node }) => names.includes(node ?? ""));
 }
 
-function without(judgement: Judgement, isIgnored: (problem: FoundProblem) => boolean): Judgement {
-  const all = [...judgement.problems, ...judgement.consequences];
-  return { ...judgement, problems: all.filter((problem) => !isIgnored(problem)), consequences: [] };
+function without(evaluation: Evaluation, isIgnored: (problem: FoundProblem) => boolean): Evaluation {
+  const all = [...evaluation.problems, ...evaluation.consequences];
+  return { ...evaluation, problems: all.filter((problem) => !isIgnored(problem)), consequences: [] };
 }
 
 /** The survivors stop, come back sealed and elect a leader as part of the work. From then on only the others matter. */
-function objectToRecovery(judgement: Judgement, { nodes: survivors, begun }: Asked): string | undefined {
-  const { topology, lead } = judgement;
+function objectToRecovery(evaluation: Evaluation, { nodes: survivors, begun }: Asked): string | undefined {
+  const { topology, lead } = evaluation;
   const others = topology.seats.filter(({ name, voter }) => voter && !survivors.includes(name));
   const back = others.find(({ state }) => state === "sealed" || state === "unsealed");
   if (back !== undefined) return `${back.name} is running and has its data. Start and unseal the other nodes instead.`;
   const relevant = begun
-    ? without(apartFrom(judgement, survivors), ({ traits }) => traits?.isQuorumSealed === true)
-    : judgement;
+    ? without(apartFrom(evaluation, survivors), ({ traits }) => traits?.isQuorumSealed === true)
+    : evaluation;
   const problems = forbidding(relevant, "peers.json", []);
   if (begun) return describeWorst(problems);
   if (isLed(lead)) return `${lead.node} is active, so the quorum is there.`;

@@ -1,11 +1,11 @@
-import type { FoundProblem, Judgement } from "./judgement.ts";
+import type { FoundProblem, Evaluation } from "./evaluation.ts";
 import type { Remedy } from "./problem.ts";
 
 export type Objection = Pick<FoundProblem, "name" | "says"> & { readonly why: string };
 
 /** The problems that forbid a remedy on this node; without a node, on any. */
 export function objectionsTo(
-  { problems, consequences }: Pick<Judgement, "problems" | "consequences">,
+  { problems, consequences }: Pick<Evaluation, "problems" | "consequences">,
   remedy: Remedy,
   node: string | undefined,
 ): readonly Objection[] {

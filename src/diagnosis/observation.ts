@@ -77,7 +77,7 @@ export function viewCluster(
   probes: readonly NodeProbe[],
   at: Timestamp,
 ): Observation {
-  const kinOf = judgeKin(cluster, probes);
+  const kinOf = createMembershipResolver(cluster, probes);
   return {
     cluster: cluster.name,
     at,
@@ -99,7 +99,7 @@ export function viewPlacement({ oneAddress, runsInPods, discovery }: Placed): Pi
 }
 
 /** Returns a function that says which cluster a probed node belongs to. */
-export function judgeKin(
+export function createMembershipResolver(
   cluster: Pick<VaultCluster, "knownIdentity">,
   probes: readonly NodeProbe[],
 ): (probe: NodeProbe) => Kin {

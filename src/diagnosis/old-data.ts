@@ -1,11 +1,11 @@
 import { isOpen } from "./facts/operations.ts";
-import type { Judgement } from "./judgement.ts";
+import type { Evaluation } from "./evaluation.ts";
 import { isLed, viewOf } from "./lead.ts";
 import { canElect, votersThatAre } from "./topology.ts";
 
 /** Why a node must not be started or unsealed with the data that it has; undefined if it may. */
 export function objectToOldData(
-  { topology, lead, raftHistory, members, at }: Judgement,
+  { topology, lead, raftHistory, members, at }: Evaluation,
   node: string,
 ): string | undefined {
   if (topology.nonMembers.includes(node)) {
@@ -24,7 +24,7 @@ export function objectToOldData(
  * A node that joins empty with a Shamir seal is sealed and unlisted, exactly like one with old data. It gets the benefit
  * of the doubt unless it could elect a leader together with another node that has old data.
  */
-export function mayBeJoining({ topology, lead, nodes, raftHistory }: Judgement, node: string): boolean {
+export function mayBeJoining({ topology, lead, nodes, raftHistory }: Evaluation, node: string): boolean {
   const { status } = viewOf(nodes, node) ?? {};
   if (status?.state !== "sealed" || status.seal?.type !== "shamir") return false;
   if (!isLed(lead) || !topology.nonMembers.includes(node)) return false;

@@ -1,6 +1,6 @@
 import { wait, type Clock, type Timers } from "../lib/clock.ts";
 import { DEVICE_MS } from "./facts/audit.ts";
-import type { Judgement } from "./judgement.ts";
+import type { Evaluation } from "./evaluation.ts";
 import { auditDeviceBlocks } from "./problems/audit-device-blocks.ts";
 import { hangingLeader } from "./problems/hanging-leader.ts";
 import { nodeWithoutStorage } from "./problems/node-without-storage.ts";
@@ -12,16 +12,16 @@ type Waiting = { readonly clock: Clock; readonly timers: Timers; readonly signal
 
 /** For a command that prints one result and exits, so that no later scrape corrects it. Polls at most three times. */
 export async function pollUntilDecided(
-  poll: () => Promise<Judgement>,
+  poll: () => Promise<Evaluation>,
   { clock, timers, signal }: Waiting,
-): Promise<Judgement> {
-  let judgement = await poll();
-  if (needsSecondPoll(judgement) && !mayBeOnlySlow(judgement)) {
+): Promise<Evaluation> {
+  let evaluation = await poll();
+  if (needsSecondPoll(evaluation) && !mayBeOnlySlow(evaluation)) {
     await wait(SECOND_POLL_AFTER_MS, timers, signal);
-    judgement = await poll();
+    evaluation = await poll();
   }
-  if (!mayBeOnlySlow(judgement)) return judgement;
-  await wait(Math.max(0, judgement.at + DEVICE_MS - clock.now()), timers, signal);
+  if (!mayBeOnlySlow(evaluation)) return evaluation;
+  await wait(Math.max(0, evaluation.at + DEVICE_MS - clock.now()), timers, signal);
   return await poll();
 }
 
@@ -29,14 +29,14 @@ export async function pollUntilDecided(
  * An election briefly looks like an outage, so a sudden critical problem is checked again. Not if a node is silent: the
  * second look would wait for it as long as the first.
  */
-function needsSecondPoll({ problems, unknown, nodes }: Judgement): boolean {
+function needsSecondPoll({ problems, unknown, nodes }: Evaluation): boolean {
   const isQuick = nodes.every(({ contact }) => contact !== "silent" && contact !== "unreached");
   const isSudden = problems.some(({ severity, isSettled }) => severity === "critical" && !isSettled);
   return unknown.some(({ reason }) => reason === "needs-second-poll") || (isQuick && isSudden);
 }
 
 /** The read that distinguishes slow from blocked is still running. Only a blocked node justifies SIGKILL. */
-function mayBeOnlySlow({ problems, auditing, nodes }: Judgement): boolean {
+function mayBeOnlySlow({ problems, auditing, nodes }: Evaluation): boolean {
   const isWaiting = auditing !== undefined && "value" in auditing && auditing.value.answer === "waits";
   const hasTimeouts = nodes.some(({ refusals }) => refusals.some(({ reason }) => reason === "timeout"));
   return problems.some(

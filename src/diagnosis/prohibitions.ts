@@ -1,4 +1,4 @@
-import type { FoundProblem } from "./judgement.ts";
+import type { FoundProblem } from "./evaluation.ts";
 import type { Remedy } from "./problem.ts";
 
 type Forbidding = Pick<FoundProblem, "forbids" | "forbidsAt" | "node" | "exempt">;

@@ -1,6 +1,6 @@
 import { isOpen } from "./facts/operations.ts";
 import { objectToLoss } from "./instructions.ts";
-import type { FoundProblem, Judgement } from "./judgement.ts";
+import type { FoundProblem, Evaluation } from "./evaluation.ts";
 import { isLed } from "./lead.ts";
 import { objectionsTo } from "./objections.ts";
 import { objectToOldData } from "./old-data.ts";
@@ -38,22 +38,22 @@ const BANS: Readonly<Record<Order["orders"], readonly Remedy[]>> = {
  * Replaces each order in the problems' advice that would do harm now by the reason. The prohibitions of a problem and
  * of its consequences never withhold its own cure: its text says when that applies.
  */
-export function withSafeAdvice(definitions: readonly Problem[], judgement: Judgement): Judgement {
-  const given = present(judgement).flatMap((found) => {
+export function withSafeAdvice(definitions: readonly Problem[], evaluation: Evaluation): Evaluation {
+  const given = present(evaluation).flatMap((found) => {
     const problem = definitions.find(({ name }) => name === found.name);
     return problem?.orders.map((order) => ({ ...order, problem, found })) ?? [];
   });
-  const verdicts = given.map((order) => ({ order, ...weigh(judgement, order) }));
-  const shown = verdicts.filter(({ order }) => judgement.problems.includes(order.found));
+  const verdicts = given.map((order) => ({ order, ...weigh(evaluation, order) }));
+  const shown = verdicts.filter(({ order }) => evaluation.problems.includes(order.found));
   const revise = (found: FoundProblem): FoundProblem => {
     const changes = verdicts.filter(({ order, instead }) => order.found === found && instead !== undefined);
-    const names = { cluster: judgement.cluster, node: found.node };
+    const names = { cluster: evaluation.cluster, node: found.node };
     const reword = (helps: string): string =>
       changes.reduce((text, change) => swap(text, fill(change.order.text, names), change), helps);
     // "Do not restart any node except …" would invite the restart of a node with old data.
     const exempt = shown
       .flatMap(({ order, allowed }) => exemptions(order, allowed, found))
-      .filter((node) => !judgement.topology.nonMembers.includes(node));
+      .filter((node) => !evaluation.topology.nonMembers.includes(node));
     const helps = reword(found.helps);
     return {
       ...found,
@@ -63,10 +63,14 @@ export function withSafeAdvice(definitions: readonly Problem[], judgement: Judge
       ...(exempt.length > 0 && { exempt: [...new Set(exempt)] }),
     };
   };
-  return { ...judgement, problems: judgement.problems.map(revise), consequences: judgement.consequences.map(revise) };
+  return {
+    ...evaluation,
+    problems: evaluation.problems.map(revise),
+    consequences: evaluation.consequences.map(revise),
+  };
 }
 
-function present({ problems, consequences }: Judgement): readonly FoundProblem[] {
+function present({ problems, consequences }: Evaluation): readonly FoundProblem[] {
   return [...problems, ...consequences];
 }
 
@@ -79,13 +83,13 @@ function swap(text: string, order: string, { instead = "", why }: Decision): str
     .trim();
 }
 
-function weigh(judgement: Judgement, order: Given): Decision {
-  const targets = targetsOf(judgement, order);
+function weigh(evaluation: Evaluation, order: Given): Decision {
+  const targets = targetsOf(evaluation, order);
   const objections = (targets.length === 0 ? [undefined] : targets).flatMap((node): Refusal[] => {
-    const stale = node !== undefined && keepsData(order) ? objectToOldData(judgement, node) : undefined;
+    const stale = node !== undefined && keepsData(order) ? objectToOldData(evaluation, node) : undefined;
     if (stale !== undefined)
       return [{ node, why: stale, text: `Do not start or unseal ${node} with old data: ${stale}` }];
-    const why = objectTo(judgement, order, node);
+    const why = objectTo(evaluation, order, node);
     return why === undefined
       ? []
       : [{ node, why, text: refusal(order, node, why), ofAll: refusal(order, undefined, why) }];
@@ -94,7 +98,7 @@ function weigh(judgement: Judgement, order: Given): Decision {
   if (first === undefined) return { allowed: targets };
   const allowed = targets.filter((name) => objections.every(({ node }) => node !== name));
   if (order.at === "closed-nodes" && allowed.length > 0) {
-    const limited = `Only ${allowed.join(", ")}: ${fill(order.text, { cluster: judgement.cluster })}`;
+    const limited = `Only ${allowed.join(", ")}: ${fill(order.text, { cluster: evaluation.cluster })}`;
     return { allowed, instead: [limited, ...objections.map(({ text }) => text)].join(" ") };
   }
   return { allowed: [], why: first.why, instead: order.at === undefined ? first.text : (first.ofAll ?? first.text) };
@@ -104,7 +108,7 @@ function keepsData({ orders }: Order): boolean {
   return orders === "unseal" || orders === "restart";
 }
 
-function targetsOf({ nodes }: Judgement, { at, found }: Given): readonly string[] {
+function targetsOf({ nodes }: Evaluation, { at, found }: Given): readonly string[] {
   if (at === undefined) return found.node === undefined ? [] : [found.node];
   return nodes
     .filter((view) => at !== "closed-nodes" || (!isOpen(view) && view.status?.state !== "removed"))
@@ -117,14 +121,14 @@ function refusal({ orders }: Given, node: string | undefined, why: string): stri
 }
 
 /** Without a node, only what is forbidden for the whole cluster counts. */
-function objectTo(judgement: Judgement, order: Given, node: string | undefined): string | undefined {
-  const { cluster, lead } = judgement;
+function objectTo(evaluation: Evaluation, order: Given, node: string | undefined): string | undefined {
+  const { cluster, lead } = evaluation;
   const isChosen = order.at === "chosen-nodes";
   const costsVote =
-    BANS[order.orders].includes("restart") && !isChosen && node !== undefined && mayVote(judgement, node);
-  const problems = present(judgement).filter(
+    BANS[order.orders].includes("restart") && !isChosen && node !== undefined && mayVote(evaluation, node);
+  const problems = present(evaluation).filter(
     (other) =>
-      !isOwn(judgement, order, other) &&
+      !isOwn(evaluation, order, other) &&
       (costsVote || other.traits?.protectsQuorum !== true) &&
       (node !== undefined || other.node === undefined),
   );
@@ -134,17 +138,17 @@ function objectTo(judgement: Judgement, order: Given, node: string | undefined):
   if (ban !== undefined) return `${ban.why}.`;
   if (order.orders === "wipe" && !isChosen && !isLed(lead))
     return `${cluster} has no known leader, so this data may be needed.`;
-  return costsVote ? objectToAbsence(judgement, node) : undefined;
+  return costsVote ? objectToAbsence(evaluation, node) : undefined;
 }
 
-function isOwn(judgement: Judgement, { problem }: Given, other: FoundProblem): boolean {
+function isOwn(evaluation: Evaluation, { problem }: Given, other: FoundProblem): boolean {
   return (
     other.name === problem.name ||
-    present(judgement).some(({ name, node }) => name === problem.name && followsFrom(other, problem, node))
+    present(evaluation).some(({ name, node }) => name === problem.name && followsFrom(other, problem, node))
   );
 }
 
-function mayVote({ topology }: Judgement, node: string): boolean {
+function mayVote({ topology }: Evaluation, node: string): boolean {
   return topology.seats.some(
     ({ name, voter, state }) => name === node && voter && ["unsealed", "unreachable"].includes(state),
   );
@@ -154,12 +158,12 @@ function mayVote({ topology }: Judgement, node: string): boolean {
  * An unsealed node counts whatever autopilot says, because a sick leader calls the others unhealthy. A cluster that is
  * too small to spare a node has no other cure.
  */
-function objectToAbsence(judgement: Judgement, node: string): string | undefined {
-  const { topology } = judgement;
+function objectToAbsence(evaluation: Evaluation, node: string): string | undefined {
+  const { topology } = evaluation;
   const seats = topology.seats.map((seat): Seat => (seat.state === "unsealed" ? { ...seat, health: "healthy" } : seat));
   const isWhole = seats.every(({ name, voter, health }) => name === node || !voter || health === "healthy");
   if (isWhole || topology.entry?.hidesNodes === true) return undefined;
-  return objectToLoss({ ...judgement, topology: { ...topology, seats } }, [node]);
+  return objectToLoss({ ...evaluation, topology: { ...topology, seats } }, [node]);
 }
 
 /** The nodes that an order stops although `other` forbids their restart. */

@@ -4,7 +4,7 @@ import { shortList } from "../lib/short-list.ts";
 import { conditionOf, type Condition } from "./condition.ts";
 import { alertsBeyond, isBehind, type Firing } from "./firing.ts";
 import { formatGap, groupByCause, singleAddressGaps, type Gap } from "./gaps.ts";
-import type { FoundProblem, Judgement, UnknownProblem } from "./judge.ts";
+import type { FoundProblem, Evaluation, UnknownProblem } from "./evaluate.ts";
 import { isLed } from "./lead.ts";
 import type { NodeState } from "./node-state.ts";
 import { objectToOldData } from "./old-data.ts";
@@ -14,7 +14,7 @@ import { REMEDY_LABELS } from "./problem.ts";
 import { PROBLEMS } from "./problems/index.ts";
 import { bansOf, listProhibitions, prohibitions, type Prohibition } from "./prohibitions.ts";
 
-/** A judgement in the words that the terminal, Slack and the web pages show. */
+/** An evaluation, formatted for the terminal, Slack and the web UI. */
 export type ClusterStatusView = {
   readonly cluster: string;
   readonly at: Timestamp;
@@ -79,26 +79,26 @@ export type NodeStatusView = {
   readonly detail: string;
 };
 
-export function buildStatusView(judgement: Judgement): ClusterStatusView {
-  const { cluster, at, problems, consequences } = judgement;
-  const nodes = judgement.nodes.map((view) => withRole(buildNodeView(view), judgement));
+export function buildStatusView(evaluation: Evaluation): ClusterStatusView {
+  const { cluster, at, problems, consequences } = evaluation;
+  const nodes = evaluation.nodes.map((view) => withRole(buildNodeView(view), evaluation));
   const notKnown = [
-    ...singleAddressGaps(judgement),
-    ...groupByCause([...unknownWorthSaying(judgement), ...unreadAlerts(judgement)]),
+    ...singleAddressGaps(evaluation),
+    ...groupByCause([...unknownWorthSaying(evaluation), ...unreadAlerts(evaluation)]),
   ];
-  const firing = alertsBeyond(judgement.alerts?.firing ?? [], [...problems, ...consequences]).map((alert) =>
-    buildAlertView(alert, judgement),
+  const firing = alertsBeyond(evaluation.alerts?.firing ?? [], [...problems, ...consequences]).map((alert) =>
+    buildAlertView(alert, evaluation),
   );
-  const upgrade = judgement.operations?.upgrade;
+  const upgrade = evaluation.operations?.upgrade;
   const isServing =
-    (judgement.topology.entry?.hidesNodes === true
-      ? isLed(judgement.lead)
+    (evaluation.topology.entry?.hidesNodes === true
+      ? isLed(evaluation.lead)
       : nodes.filter(({ state }) => state === "active").length === 1) &&
     nodes.every(({ state }) => state === "active" || state === "standby") &&
     problems.every(({ severity }) => severity !== "critical");
-  const present = onThisStorage(judgement, [...problems, ...consequences]);
+  const present = onThisStorage(evaluation, [...problems, ...consequences]);
   const isAlerting = firing.some(isWarning);
-  const condition = conditionOf(judgement, { serves: isServing, isAlerting, hasGaps: notKnown.length > 0 });
+  const condition = conditionOf(evaluation, { serves: isServing, isAlerting, hasGaps: notKnown.length > 0 });
   return {
     cluster,
     at,
@@ -108,10 +108,10 @@ export function buildStatusView(judgement: Judgement): ClusterStatusView {
     problems: problems.map((problem) => buildProblemView(problem, at)),
     doNot: prohibitions(present),
     prohibitions: listProhibitions(present),
-    hasOldData: nodes.some(({ name }) => objectToOldData(judgement, name) !== undefined),
-    gaps: gapsLine(judgement, notKnown),
+    hasOldData: nodes.some(({ name }) => objectToOldData(evaluation, name) !== undefined),
+    gaps: gapsLine(evaluation, notKnown),
     unknown: notKnown.map(formatGap),
-    notChecked: notCheckedLine(judgement),
+    notChecked: notCheckedLine(evaluation),
     firing,
     firingNames: [...new Set(firing.filter(({ isOver }) => !isOver).map(({ name }) => name))],
     isAlerting,
@@ -121,7 +121,7 @@ export function buildStatusView(judgement: Judgement): ClusterStatusView {
 }
 
 /** An intentionally sealed cluster is expected to report nothing, and the errors would advise unsealing it. */
-export function unknownWorthSaying({ problems, unknown, lead }: Judgement): readonly UnknownProblem[] {
+export function unknownWorthSaying({ problems, unknown, lead }: Evaluation): readonly UnknownProblem[] {
   return lead.by !== "itself" && problems.some(({ name }) => name === ON_PURPOSE)
     ? []
     : unknown.filter(({ reason }) => reason !== "needs-node-address");
@@ -129,7 +129,7 @@ export function unknownWorthSaying({ problems, unknown, lead }: Judgement): read
 
 function withRole(
   node: NodeStatusView,
-  { topology: { entry, seats, nonMembers }, raftHistory }: Judgement,
+  { topology: { entry, seats, nonMembers }, raftHistory }: Evaluation,
 ): NodeStatusView {
   if (entry?.kind === "balancer" && entry.name === node.name && ["active", "standby"].includes(node.state))
     return { ...node, word: "load balancer" };
@@ -142,11 +142,11 @@ function withRole(
     : node;
 }
 
-function unreadAlerts({ alerts }: Judgement): readonly UnknownProblem[] {
+function unreadAlerts({ alerts }: Evaluation): readonly UnknownProblem[] {
   return alerts?.unread === undefined ? [] : [{ name: "firing alerts", why: alerts.unread, reason: "read-failed" }];
 }
 
-function notCheckedLine({ unknown, unchecked = [], alerts, lead }: Judgement): string {
+function notCheckedLine({ unknown, unchecked = [], alerts, lead }: Evaluation): string {
   const byCause = Map.groupBy(
     [...unknown.filter(({ reason }) => reason === "not-reported"), ...unchecked],
     ({ why }) => why,
@@ -157,14 +157,14 @@ function notCheckedLine({ unknown, unchecked = [], alerts, lead }: Judgement): s
 }
 
 /** An alert ends after its problem, and Alertmanager never sends the end of one that it has inhibited meanwhile. */
-function isRefuted(alert: string, { unknown }: Judgement): boolean {
+function isRefuted(alert: string, { unknown }: Evaluation): boolean {
   const behind = PROBLEMS.filter((problem) => isBehind(alert, problem) && problem.hasOwnRule !== true);
   return behind.length > 0 && behind.every(({ name }) => unknown.every((each) => each.name !== name));
 }
 
-function buildAlertView(alert: Firing, judgement: Judgement): AlertView {
+function buildAlertView(alert: Firing, evaluation: Evaluation): AlertView {
   const { name, node, summary } = alert;
-  const isOver = isRefuted(name, judgement);
+  const isOver = isRefuted(name, evaluation);
   const mayHaveEnded = isOver || alert.mayHaveEnded === true;
   const title = `${name}${node === undefined ? "" : ` on ${node}`}${mayHaveEnded ? " (may have ended)" : ""}`;
   return { ...alert, isOver, says: summary === undefined ? title : `${title}: ${summary}` };
@@ -180,8 +180,8 @@ function formatServingState(condition: Condition, warnings: number): string {
 }
 
 /** Gives the first reason that people can do something about. What is never checked here is only named. */
-function gapsLine(judgement: Judgement, notKnown: readonly Gap[]): string | undefined {
-  const { unknown, unchecked = [], alerts, lead } = judgement;
+function gapsLine(evaluation: Evaluation, notKnown: readonly Gap[]): string | undefined {
+  const { unknown, unchecked = [], alerts, lead } = evaluation;
   // Before anything else, people must hear that the seal may be deliberate.
   const [first = notKnown[0]] = groupByCause(unknown.filter(({ name }) => name === ON_PURPOSE));
   if (first !== undefined) {
@@ -265,7 +265,7 @@ export function problemAdvice({ helps, runbook }: Pick<FoundProblem, "helps" | "
 
 /** Leaves out the warnings against remedies that only raft has, if the cluster is known to have none. */
 export function onThisStorage(
-  { topology }: Pick<Judgement, "topology">,
+  { topology }: Pick<Evaluation, "topology">,
   problems: readonly FoundProblem[],
 ): readonly FoundProblem[] {
   if (topology.ha === "raft") return problems;

@@ -4,7 +4,7 @@ import type { Logger } from "../lib/logger.ts";
 import { toFailure } from "../lib/failure.ts";
 import type { DiagnosisMemory } from "./diagnosis.ts";
 import { Operations } from "./facts/operations.ts";
-import type { Memory } from "./judge.ts";
+import type { Memory } from "./evaluate.ts";
 import { RaftHistory } from "./raft-history.ts";
 
 /** Stores one text per cluster. */

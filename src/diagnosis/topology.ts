@@ -1,5 +1,5 @@
 import { quorum } from "../lib/raft.ts";
-import { judgeMember } from "./facts/members.ts";
+import { evaluateMember } from "./facts/members.ts";
 import type { Member, MemberHealth } from "./facts/members.ts";
 import type { Progress } from "./facts/progress.ts";
 import { withoutRole, type NodeState } from "./node-state.ts";
@@ -114,7 +114,7 @@ function seatsOf(sources: TopologySources): readonly Seat[] {
     const node = nodes.find((each) => each.name === name);
     const state = waiting.includes(name) ? "waiting" : seatState(node);
     const own = { isUnsealed: node && state === "unsealed", progress: progress[name] };
-    const health = isCurrent && member !== undefined ? judgeMember(member, own, at) : (HEALTH[state] ?? "lost");
+    const health = isCurrent && member !== undefined ? evaluateMember(member, own, at) : (HEALTH[state] ?? "lost");
     return { name, voter: member?.voter ?? true, state, health };
   });
 }

@@ -1,7 +1,7 @@
 import type { Timestamp } from "../lib/clock.ts";
 import { FACTS } from "./facts/index.ts";
 import { isOpen } from "./facts/operations.ts";
-import type { FoundProblem, Judgement } from "./judge.ts";
+import type { FoundProblem, Evaluation } from "./evaluate.ts";
 import { isLed, leaderOf, viewOf } from "./lead.ts";
 import { ON_PURPOSE } from "./on-purpose.ts";
 import { PROBLEMS } from "./problems/index.ts";
@@ -46,7 +46,7 @@ export type Onsets = {
   readonly hasSuspicion: boolean;
 };
 
-export function followOnsets({ at, nodes, problems, lead }: Judgement, before: Onsets | undefined): Onsets {
+export function followOnsets({ at, nodes, problems, lead }: Evaluation, before: Onsets | undefined): Onsets {
   const away = new Map(nodes.filter((view) => !isOpen(view)).map(({ name }) => [name, before?.away.get(name) ?? at]));
   const are = JSON.stringify([leaderOf(lead), ...away.keys()]);
   return {
@@ -65,12 +65,12 @@ export function needsFreshPoll({ away, hasSuspicion }: Onsets, now: Timestamp): 
 }
 
 /** The critical problems that people must hear of now, each dated from its first sign. */
-export function urgentProblems(judgement: Judgement, onsets: Onsets): readonly FoundProblem[] {
-  return judgement.problems
+export function urgentProblems(evaluation: Evaluation, onsets: Onsets): readonly FoundProblem[] {
+  return evaluation.problems
     .filter(({ severity }) => severity === "critical")
     .map((found) => ({ ...found, since: Math.min(found.since, onsetOf(found, onsets) ?? Infinity) }))
-    .filter((found) => found.isSettled || isConfirmed(found, onsets, judgement.at))
-    .filter((found) => !isPartOfUpgrade(found, judgement));
+    .filter((found) => found.isSettled || isConfirmed(found, onsets, evaluation.at))
+    .filter((found) => !isPartOfUpgrade(found, evaluation));
 }
 
 function isConfirmed({ name, since, traits }: FoundProblem, { roles }: Onsets, at: Timestamp): boolean {
@@ -89,7 +89,7 @@ function onsetOf({ name, traits }: FoundProblem, { outage, away }: Onsets): Time
 /** An upgrade takes one node away at a time, which stops only a cluster with none to spare. A rollback stops all. */
 function isPartOfUpgrade(
   { name, since, traits }: FoundProblem,
-  { at, operations, nodes, topology }: Judgement,
+  { at, operations, nodes, topology }: Evaluation,
 ): boolean {
   if (operations?.upgrade === undefined || at - since >= UPGRADE_MS) return false;
   if (name === ON_PURPOSE) return operations.seals.every(({ run }) => run === operations.upgrade?.run);
@@ -100,9 +100,9 @@ function isPartOfUpgrade(
 /** True only if this poll shows that a problem has ended. A sealed node that stops responding has not recovered. */
 export function isOver(
   { name, node, mount }: Pick<FoundProblem, "name" | "node"> & { readonly mount?: string | undefined },
-  judgement: Judgement,
+  evaluation: Evaluation,
 ): boolean {
-  const { problems, consequences, unknown, unchecked = [], lead, nodes, topology } = judgement;
+  const { problems, consequences, unknown, unchecked = [], lead, nodes, topology } = evaluation;
   const found = [...problems, ...consequences];
   if ([...unknown, ...unchecked].some((each) => each.name === name)) return false;
   if (OUTAGES.has(name)) return isLed(lead) && !found.some((each) => OUTAGES.has(each.name));
@@ -116,7 +116,7 @@ export function isOver(
 }
 
 /** The alert that Alertmanager sends for a problem, with the shipped rules and inhibitions. */
-export function alertOf({ name, alert = name, traits }: FoundProblem, { nodes }: Judgement): string {
+export function alertOf({ name, alert = name, traits }: FoundProblem, { nodes }: Evaluation): string {
   if (alert !== "VaultNoActiveNode") return alert;
   if (nodes.every(({ contact }) => contact !== "answers")) return "VaultClusterUnreachable";
   return traits?.isQuorumSealed === true ? "VaultClusterSealed" : alert;

@@ -1,4 +1,4 @@
-import type { Judgement } from "../diagnosis/judge.ts";
+import type { Evaluation } from "../diagnosis/evaluate.ts";
 import { gauge, withSamples, withValue, type Family } from "./collector.ts";
 
 const MAX_SERIES = 200;
@@ -17,7 +17,7 @@ const duration = gauge("sealwatch_canary_duration_seconds", "How long the canary
 
 export const CLIENT_FAMILIES = [expiry, oldestRead, success, duration];
 
-export function clientFamilies({ clients }: Judgement): readonly Family[] {
+export function clientFamilies({ clients }: Evaluation): readonly Family[] {
   const { expiries = [], dependencies = [], canaries = [] } = clients ?? {};
   const isUnwatched = ({ kind, noticeMs }: (typeof expiries)[number]): number =>
     Number(noticeMs === undefined && (kind === "issuer" || kind === "crl"));

@@ -1,4 +1,4 @@
-import type { Judgement } from "../diagnosis/judge.ts";
+import type { Evaluation } from "../diagnosis/evaluate.ts";
 import { gauge, withSamples, type Family } from "./collector.ts";
 
 const MAX_SERIES = 200;
@@ -9,7 +9,7 @@ export const namespaceSealed = gauge(
   ["vault_namespace"],
 );
 
-export function namespaceFamily(reading: Judgement["namespaces"]): Family {
+export function namespaceFamily(reading: Evaluation["namespaces"]): Family {
   const all = reading !== undefined && "value" in reading ? reading.value.all : [];
   const samples = all
     .filter(({ path, askedAt, isSealed }) => path !== "" && (askedAt !== undefined || isSealed === true))

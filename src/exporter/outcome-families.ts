@@ -1,5 +1,5 @@
 import { pathOf } from "../diagnosis/facts/outcomes.ts";
-import type { Judgement } from "../diagnosis/judge.ts";
+import type { Evaluation } from "../diagnosis/evaluate.ts";
 import type { MountOutcomes } from "../diagnosis/outcomes/follow.ts";
 import { counter, withSamples, withValue, type Family, type FamilyDeclaration } from "./collector.ts";
 
@@ -22,7 +22,7 @@ const refused = counter(
 
 export const OUTCOME_FAMILIES: readonly FamilyDeclaration[] = [successes, failures, refused];
 
-export function outcomeFamilies(reading: Judgement["outcomes"]): readonly Family[] {
+export function outcomeFamilies(reading: Evaluation["outcomes"]): readonly Family[] {
   if (reading === undefined || !("value" in reading)) return [];
   const shown = Object.entries(reading.value.mounts)
     .toSorted(([, left], [, right]) => Number(fails(right)) - Number(fails(left)) || usage(right) - usage(left))

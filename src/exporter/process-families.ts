@@ -1,5 +1,5 @@
 import type { Process } from "../diagnosis/facts/processes.ts";
-import type { Judgement } from "../diagnosis/judge.ts";
+import type { Evaluation } from "../diagnosis/evaluate.ts";
 import { gauge, withSamples, type Family, type FamilyDeclaration } from "./collector.ts";
 
 const NODE = ["vault_node"];
@@ -22,7 +22,7 @@ const READINGS: readonly (readonly [FamilyDeclaration, (process: Process) => num
 
 export const PROCESS_FAMILIES: readonly FamilyDeclaration[] = READINGS.map(([family]) => family);
 
-export function processFamilies(reading: Judgement["processes"]): readonly Family[] {
+export function processFamilies(reading: Evaluation["processes"]): readonly Family[] {
   const { leader = "", byNode = {} } = reading !== undefined && "value" in reading ? reading.value : {};
   const process = byNode[leader];
   return READINGS.map(([family, read]) => {

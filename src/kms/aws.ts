@@ -1,6 +1,6 @@
 import type * as Sdk from "@aws-sdk/client-kms";
 import { createS3Login, type S3Login } from "../cloud/aws-login.ts";
-import { Judged, TRANSIENT, type Verdict } from "../cloud/cloud-failure.ts";
+import { ExplainedError, TRANSIENT, type Verdict } from "../cloud/cloud-failure.ts";
 import { explainConnection } from "../lib/connection-error.ts";
 import { FailureError } from "../lib/failure.ts";
 import { shellWord } from "../lib/shell-word.ts";
@@ -43,14 +43,14 @@ export function createAwsKey(options: AwsKeyOptions): Key {
     const agents = createAgents({ connectMs: CONNECT_MS, proxies: options.proxies });
     return { requestHandler: { ...agents, connectionTimeout: CONNECT_MS } };
   };
-  const logIn = createS3Login(options, connect, (error) => new Judged(...verdictOnLogin(error, options)));
+  const logIn = createS3Login(options, connect, (error) => new ExplainedError(...verdictOnLogin(error, options)));
   const ask = async <T>(task: Task, abortSignal: AbortSignal, call: (session: Session) => Promise<T>): Promise<T> => {
     let client: Sdk.KMSClient | undefined;
     try {
       const sdk = await import("@aws-sdk/client-kms");
       const credentials = await logIn();
       client = new sdk.KMSClient({ region, credentials, ...(await connect()), ...(endpoint && { endpoint }) });
-      limitBody(client.config.requestHandler, BODY_BYTES, () => new Judged(...NOT_KMS));
+      limitBody(client.config.requestHandler, BODY_BYTES, () => new ExplainedError(...NOT_KMS));
       return await call({ sdk, client, sending: { abortSignal } });
     } catch (error) {
       throw error instanceof FailureError ? error : cannot(task, options, verdictOn(error, task));
@@ -79,7 +79,7 @@ type Metadata = Sdk.KeyMetadata & { readonly KeyState: Sdk.KeyState };
 
 async function readMetadata({ sdk, client, sending }: Session, KeyId: string): Promise<Metadata> {
   const { KeyMetadata: key } = await client.send(new sdk.DescribeKeyCommand({ KeyId }), sending);
-  if (key?.KeyState === undefined) throw new Judged(...NOT_KMS);
+  if (key?.KeyState === undefined) throw new ExplainedError(...NOT_KMS);
   return { ...key, KeyState: key.KeyState };
 }
 
@@ -133,7 +133,7 @@ async function readRotation({ sdk, client, sending }: Session, key: Metadata): P
 async function encryptAndDecrypt({ sdk, client, sending }: Session, KeyId: string, plain: Uint8Array) {
   const { CiphertextBlob } = await client.send(new sdk.EncryptCommand({ KeyId, Plaintext: plain }), sending);
   const { Plaintext } = await client.send(new sdk.DecryptCommand({ KeyId, CiphertextBlob }), sending);
-  if (Plaintext === undefined) throw new Judged(...NOT_KMS);
+  if (Plaintext === undefined) throw new ExplainedError(...NOT_KMS);
   return Plaintext;
 }
 
@@ -178,7 +178,7 @@ function factsOf(error: unknown) {
 
 /** NEVER keep the SDK's message or the error as a cause: both may contain the access key id and the signed text. */
 function verdictOn(error: unknown, { rights }: Task): Verdict {
-  if (error instanceof Judged) return error.verdict;
+  if (error instanceof ExplainedError) return error.verdict;
   const { name, code, status } = factsOf(error);
   if (name === "AccessDeniedException")
     return [

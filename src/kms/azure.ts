@@ -1,6 +1,6 @@
 import type { KeyClient, KeyClientOptions, KeyProperties, KeyRotationPolicy } from "@azure/keyvault-keys";
 import { createEntraLogin, type EntraLoginOptions } from "../cloud/azure-login.ts";
-import { cloudFailure, findCause, Judged, Refusal, type Verdict } from "../cloud/cloud-failure.ts";
+import { cloudFailure, findCause, ExplainedError, Refusal, type Verdict } from "../cloud/cloud-failure.ts";
 import { CLOUD_LIMITS, createTransport, type CloudAnswer, type Send } from "../cloud/cloud-transport.ts";
 import type { Clock, Timestamp } from "../lib/clock.ts";
 import { shellWord } from "../lib/shell-word.ts";
@@ -116,7 +116,7 @@ async function describeKey(client: KeyClient, options: AzureKeyOptions, id: stri
   const { properties } = await client.getDeletedKey(keyName).catch((error: unknown) => {
     if (findCause(error, Refusal)?.status === 404) throw error;
     const why = "there is no such key or version; it may be soft-deleted, but the deleted keys cannot be read";
-    throw new Judged("not-found", why, "look with `az keyvault key show-deleted`, and do not restart any node");
+    throw new ExplainedError("not-found", why, "look with `az keyvault key show-deleted`, and do not restart any node");
   });
   const deleted = new URL(`/deletedkeys/${keyName}`, id).href;
   return {

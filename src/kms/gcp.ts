@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { cloudFailure, Judged, type Refusal, type Verdict } from "../cloud/cloud-failure.ts";
+import { cloudFailure, ExplainedError, type Refusal, type Verdict } from "../cloud/cloud-failure.ts";
 import { CLOUD_LIMITS, createTransport, type CloudAnswer } from "../cloud/cloud-transport.ts";
 import { createGcsLogin, type GcsLoginOptions } from "../cloud/google-login.ts";
 import { parseIsoTime } from "../lib/iso-time.ts";
@@ -107,9 +107,9 @@ function commandFor(state: KeyState, keyName: string, version: string): string |
 
 /** A login service that fails says nothing about Cloud KMS, so it must not look like a fault of the key service. */
 function ofLogin(error: unknown): unknown {
-  if (!(error instanceof Judged)) return error;
+  if (!(error instanceof ExplainedError)) return error;
   const [reason, why, advice] = error.verdict;
-  return reason === "server-error" ? new Judged("unreachable", why, advice) : error;
+  return reason === "server-error" ? new ExplainedError("unreachable", why, advice) : error;
 }
 
 /** These causes share the status 403 with a missing role. */

@@ -135,7 +135,7 @@ class Play {
     };
   }
 
-  /** Lets a dead program's late calls reach the cluster before the play is judged. */
+  /** Lets a dead process's late calls reach the cluster before the test is evaluated. */
   async #letGo(): Promise<void> {
     while (this.#stage.underWay() > 0 && this.#stage.time.jump()) await this.#settle();
   }

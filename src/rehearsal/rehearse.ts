@@ -1,7 +1,7 @@
 import { formatDuration } from "../lib/duration.ts";
 import type { RunEvent } from "../runs/engine/events.ts";
 import { coverageOf, type Coverage } from "./coverage.ts";
-import { describeCrash, judgeCrash, judgePlay, oneLine, textsOf, type Difference } from "./judge.ts";
+import { describeCrash, evaluateCrash, evaluateExecution, oneLine, textsOf, type Difference } from "./evaluate.ts";
 import type { TestSuite } from "./load-tests.ts";
 import { play, type Performance } from "./play.ts";
 import { withoutShippedSteps } from "./shipped-steps.ts";
@@ -68,7 +68,7 @@ async function resultOf(
   { crashEverywhere, choosePoints = (all) => all }: RehearseOptions,
 ): Promise<TestResult> {
   const { name, expect } = rehearsed.test;
-  const differences = judgePlay(played, withoutShippedSteps(expect, rehearsed.entry));
+  const differences = evaluateExecution(played, withoutShippedSteps(expect, rehearsed.entry));
   if (differences.length > 0) {
     const flop = { crash: undefined, point: undefined, differences, timeline: timelineText(played.events) };
     return { name, flops: [flop], crashes: 0, leftToPeople: 0 };
@@ -88,7 +88,7 @@ async function crashAt(
   let leftToPeople = 0;
   for (const point of points) {
     const played = await play(rehearsed, point);
-    const differences = judgeCrash(played, whole);
+    const differences = evaluateCrash(played, whole);
     if (played.leftToPeople) leftToPeople++;
     if (differences.length === 0) continue;
     flops.push({ crash: describeCrash(point, played), point, differences, timeline: timelineText(played.events) });

@@ -45,8 +45,8 @@ export function createSlackInsight(options: SlackInsightOptions): Insight {
   const { clusters, backups, clock, runs, catalog } = options;
   const statusReaders = byCluster(clusters, (cluster) => {
     const poll = async (signal: AbortSignal) => {
-      const judgement = await options.poll(cluster, { signal });
-      return { view: buildStatusView(judgement), committedIndex: committedIndexOf(judgement) };
+      const evaluation = await options.poll(cluster, { signal });
+      return { view: buildStatusView(evaluation), committedIndex: committedIndexOf(evaluation) };
     };
     return cachedRead(async () => await readOr(poll, undefined, options), { clock, forMs: CLUSTER_CACHE_MS });
   });

@@ -27,7 +27,7 @@ const NEEDS = [
 const FINDS_FAULT: readonly (readonly [line: RegExp, says: RegExp])[] = [
   [/^sealwatch doctor --hardening /u, /BAD +auto-unseal/u],
   [/^sealwatch run rebuild-from-snapshot /u, /Do not rebuild/u],
-  // It starts all servers and judges them, but has no time for a fault.
+  // It starts all servers and evaluates them, but has no time for a fault.
   [/^npm run chaos /u, /0 faults, .*nothing was proven/su],
 ];
 
@@ -53,7 +53,7 @@ describeWith(NEEDS, "the commands of the manuals", () => {
 
       const ended = await shell.run(await fill(shorten(written.line)), how);
 
-      expect(judge(written.line, ended)).toBe("it works");
+      expect(evaluate(written.line, ended)).toBe("it works");
     },
   );
 
@@ -95,7 +95,7 @@ function inItsShell(line: string): string {
   return `${line} && complete -p sealwatch`;
 }
 
-function judge(line: string, { code, said }: Ended): string {
+function evaluate(line: string, { code, said }: Ended): string {
   const fault = saysOf(FINDS_FAULT, line);
   const works = fault === undefined ? code === 0 : code === 1 && fault.test(said);
   return works ? "it works" : `exit code ${code}: ${said}`;

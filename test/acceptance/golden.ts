@@ -13,8 +13,9 @@ const MOVING =
 const BY_THE_CLOCK = /^sealwatch_(?:build_info|tokens|leases_expiring|lease_walk_)|lease-walk/u;
 
 /**
- * Series of runbooks and their runs, which grow with every runbook, of parts, and of problems and outcomes, which are judged over several looks: they have tests
- * of their own (test/runs/metrics.test.ts, test/app/parts.test.ts, test/diagnosis).
+ * Series of runbooks and their runs, which grow with every runbook, of subsystems, and of problems and outcomes, which
+ * are evaluated over several polls: they have tests of their own (test/runs/metrics.test.ts,
+ * test/app/subsystems.test.ts, test/diagnosis).
  */
 const ELSEWHERE = /^sealwatch_(?:runs|run|runbook|part|problem|expiry|mount|requests_refused)(?:_|\{)/u;
 

@@ -188,7 +188,7 @@ function runbookCalls(cluster: VaultCluster, { runbooks }: Settings, missing: st
     .filter(({ name }) => used.has(name) && !/^vault[.](?:database-|server-log)/u.test(name))
     .filter(({ policy }) => policy.length > 0 && concerns(policy))
     .map((check) => async () => await check.read(context, inputFor(check)));
-  // A node that raft does not know is removed from nothing, but the server judges the policy before it looks.
+  // Removing a node that raft does not know has no effect, but the server checks the policy first.
   const removal = async () => await (await cluster.activeNode()).change(peerRemoval("nobody"));
   const preconditions = [...actions.values()]
     .filter(({ name }) => used.has(name) && !/^(?:backup[.]|kubernetes[.]|vault[.]database-)/u.test(name))

@@ -46,7 +46,7 @@ describeWith(["postgresql"], "a rolling restart of two replicas in the middle of
       notStarted: starter.answers().filter((answer) => !answer.startsWith("Started run")),
       lost: lostOf(people.pressed),
       untrue: untrue.filter((each) => each.ms > allowedMs(world, each)).map(({ what, ms }) => `${what}: ${ms} ms`),
-      ...(await judgeRuns(world, people.pressed)),
+      ...(await evaluateRuns(world, people.pressed)),
       errors: errorsIn(world.output()),
     }).toEqual({
       notStarted: [],
@@ -117,7 +117,7 @@ function lostOf(pressed: readonly Pressed[]): readonly string[] {
 }
 
 /** Compares what people pressed with the timelines, and the timelines with the calls that reached the clusters. */
-async function judgeRuns({ store, clusters }: RollingWorld, pressed: readonly Pressed[]) {
+async function evaluateRuns({ store, clusters }: RollingWorld, pressed: readonly Pressed[]) {
   const done = new Set(pressed.filter(({ seen }) => seen === "done").map(nameOf));
   const found: string[] = [];
   const listed = await store.runs.list({ limit: 100 });

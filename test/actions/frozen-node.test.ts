@@ -33,7 +33,7 @@ describe("a node that takes connections and answers nothing", () => {
     jest.useRealTimers();
   });
 
-  it("can be judged for its removal within 6 s, with the runner's own question of identity before", async () => {
+  it("can be evaluated for removal within 6 s, including the runner's identity check", async () => {
     const call = { name: "vault.raft-remove-peer", with: { node: FROZEN } };
     const answer = await within(
       ENOUGH_MS,

@@ -1,5 +1,5 @@
 import { Watch, type WatchOptions } from "../../src/alerting/watch.ts";
-import { judge, type Memory } from "../../src/diagnosis/judge.ts";
+import { evaluateCluster, type Memory } from "../../src/diagnosis/evaluate.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
 import { createMemoryStore } from "../../src/runs/store/sqlite/open.ts";
@@ -18,7 +18,7 @@ export const ALL_SEALED: Sketch = {
   nodes: { "vault-0": { state: "sealed" }, "vault-1": { state: "sealed" }, "vault-2": { state: "sealed" } },
 };
 
-/** Replicas of the watch with one store and one clock, which judge sketches of a cluster. */
+/** Replicas of the watch with one store and one clock, which evaluate sketches of a cluster. */
 export function watchWorld(options: Partial<WatchOptions> = {}) {
   const store = createMemoryStore();
   let now = NOW;
@@ -29,9 +29,9 @@ export function watchWorld(options: Partial<WatchOptions> = {}) {
     const polls: boolean[] = [];
     const renewals: (() => void)[] = [];
     const scrape = () => {
-      const judged = judge(PROBLEMS, seen({ ...sketch, at: now, last: memory?.last ?? {} }), memory);
-      ({ memory } = judged);
-      return judged.judgement;
+      const evaluated = evaluateCluster(PROBLEMS, seen({ ...sketch, at: now, last: memory?.last ?? {} }), memory);
+      ({ memory } = evaluated);
+      return evaluated.evaluation;
     };
     const poll = async ({ isFresh }: { isFresh: boolean }) => {
       polls.push(isFresh);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { createAccepts, type Silence } from "../../src/alerting/silence.ts";
 import { Watch } from "../../src/alerting/watch.ts";
-import { judge, type Memory } from "../../src/diagnosis/judge.ts";
+import { evaluateCluster, type Memory } from "../../src/diagnosis/evaluate.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
 import { wait } from "../../src/lib/clock.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
@@ -200,9 +200,13 @@ describe("a watch of several clusters", () => {
       poll: async ({ signal }: { signal: AbortSignal }) => {
         const at = clock.now();
         await wait(milliseconds, timers, signal);
-        const judged = judge(PROBLEMS, { ...seen({ ...ONE_SEALED, at }), cluster: name }, memories.get(name));
-        memories.set(name, judged.memory);
-        return judged.judgement;
+        const evaluated = evaluateCluster(
+          PROBLEMS,
+          { ...seen({ ...ONE_SEALED, at }), cluster: name },
+          memories.get(name),
+        );
+        memories.set(name, evaluated.memory);
+        return evaluated.evaluation;
       },
     });
     const watch = new Watch({

@@ -86,10 +86,10 @@ export function provenWatch(
     ...fakeWatch({ ...listed, listing: { ...EMPTY, ...listed.listing, verification, ...change } }, "s3"),
     verifier: {
       verify: async () => await Promise.resolve(),
-      judge: (listing) => listing,
+      evaluate: (listing) => listing,
       known: () => ({ result: "pending" }),
       read: async () => await Promise.resolve({ result: "pending" }),
-      usage: () => ({ budgetBytes: 10_000, readBytes: 5120, judgedAt: listedAt }),
+      usage: () => ({ budgetBytes: 10_000, readBytes: 5120, evaluatedAt: listedAt }),
       stop,
     },
     drills: { last: () => lastDrill, start: stop, stop },

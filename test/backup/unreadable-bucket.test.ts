@@ -35,7 +35,7 @@ describe("a bucket", () => {
     const [listing, verifier] = [await place.list(signal), openVerifier("prod", backup, place)];
     await verifier?.verify(listing);
 
-    for (const each of [listing, verifier?.judge(listing) ?? listing]) {
+    for (const each of [listing, verifier?.evaluate(listing) ?? listing]) {
       expect(each).toMatchObject({ objects: 1, doubt: "archived" });
       expect(describeVerification(each, undefined)).toBe("unverified: it is archived");
     }

@@ -45,7 +45,7 @@ function verifierOf(budgetBytes = 1e9) {
   };
   const poll = async (listing = list()) => {
     await verifier.verify(listing);
-    return verifier.judge(listing);
+    return verifier.evaluate(listing);
   };
   return { verifier, time, put, list, poll, reads, logged, next };
 }
@@ -74,7 +74,7 @@ describe("the verification of a destination", () => {
     expect(doubt).toBeUndefined();
     expect(reads).toEqual(["b.snap"]);
     expect(logged).toEqual(["verified a backup: b.snap"]);
-    expect(verifier.usage()).toEqual({ budgetBytes: 1e9, readBytes: newest.length, judgedAt: T0 });
+    expect(verifier.usage()).toEqual({ budgetBytes: 1e9, readBytes: newest.length, evaluatedAt: T0 });
   });
 
   it("reads a file again that was overwritten under its name", async () => {
@@ -117,10 +117,10 @@ describe("the verification of a destination", () => {
     put("a.snap", WHOLE, 4 * HOUR);
     await poll();
     put("b.snap", FLIPPED, 3 * HOUR);
-    const afterGood = verifier.judge(list());
+    const afterGood = verifier.evaluate(list());
     await poll();
     put("c.snap", WHOLE);
-    const afterDamaged = verifier.judge(list());
+    const afterDamaged = verifier.evaluate(list());
 
     const cured = await poll();
 
@@ -215,7 +215,7 @@ describe("a read that fails", () => {
     const polling = poll();
     await time.advance(HOUR);
 
-    expect(verifier.judge(list())).toMatchObject({
+    expect(verifier.evaluate(list())).toMatchObject({
       newest: { name: "b.snap" },
       verification: { result: "unreadable", why: "cannot read a.snap in /nfs: no byte came for 2m" },
     });

@@ -1,6 +1,7 @@
 /*
- * Lints 200 runbooks in one call of the program, start included, beside the floor: a process that reads the same files and parses their YAML,
- * which is the least that anybody could do to judge them. A third of the runbooks include another.
+ * Lints 200 runbooks in one call of the program, start included, beside the floor: a process that reads the same files
+ * and parses their YAML, which is the least that anybody could do to check them. A third of the runbooks include
+ * another.
  */
 import { execFile } from "node:child_process";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";

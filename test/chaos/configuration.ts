@@ -8,7 +8,7 @@ import { ROLE } from "../support/postgresql.ts";
 export const CHANNEL = "C0VAULT";
 export const ROLE_ID = "sealwatch-login";
 
-/** The checks judge approvals by this table, not by what the journal says of a person. */
+/** The checks evaluate approvals by this table, not by what the journal says of a person. */
 export const ROLES = { alice: "responder", bob: "approver", carol: "approver", dave: "viewer" } as const;
 
 /** The paths of the changes that the runbook `change` makes. */

@@ -5,7 +5,7 @@ import { createMemoryStore } from "../../src/runs/store/sqlite/open.ts";
 import { said, summary } from "../runs/store/run-fixtures.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { PASTED } from "./crowd.ts";
-import { judgeRecords, judgeSettled } from "./promises.ts";
+import { checkRecords, checkSettled } from "./promises.ts";
 import type { World } from "./world.ts";
 
 const SHARE = "a share of the key";
@@ -24,10 +24,10 @@ async function findingsIn({ log = "", posted = "", note = "", audit = READ as ob
     replicas: [{ output: () => log }],
     slack: { payloads: () => [{ text: posted }] },
   };
-  return (await judgeRecords(world as unknown as World)).findings;
+  return (await checkRecords(world as unknown as World)).findings;
 }
 
-describe("the chaos run's judge of records", () => {
+describe("the chaos run's check of records", () => {
   it("accepts a read, and the refusal of a token that has expired", async () => {
     expect(await findingsIn({})).toEqual([]);
     expect(await findingsIn({ audit: DENIED })).toEqual([]);
@@ -45,12 +45,12 @@ describe("the chaos run's judge of records", () => {
   });
 });
 
-describe("the chaos run's judge of a cluster at rest", () => {
+describe("the chaos run's check of a cluster at rest", () => {
   it("finds an alert without a card, and one that still fires", async () => {
     const prometheus = { alerts: async () => [{ labels: { alertname: "VaultNodeSealed" } }] };
     const world = { store: createMemoryStore(), slack: { messages: () => [] }, prometheus };
 
-    expect(await judgeSettled(world as unknown as World, ["Flood0Alert"])).toEqual([
+    expect(await checkSettled(world as unknown as World, ["Flood0Alert"])).toEqual([
       "P6: the alert Flood0Alert has 0 cards",
       "P8: VaultNodeSealed fires on a healthy cluster",
     ]);

@@ -7,7 +7,7 @@ import { waitFor } from "../../src/demo/wait-for.ts";
 import { loadRun, untruthsOf } from "../acceptance/rolling/truth.ts";
 import { CHANGES } from "./configuration.ts";
 import { PASTED } from "./crowd.ts";
-import { judgeCalls, type Journals, type ReceivedChange } from "./judge-calls.ts";
+import { checkCalls, type Journals, type ReceivedChange } from "./check-calls.ts";
 import type { Replica } from "./replica.ts";
 import type { World } from "./world.ts";
 
@@ -50,12 +50,12 @@ async function scrape({ address }: Replica): Promise<string | undefined> {
 }
 
 /** What must hold at any moment, whatever is broken. */
-export async function judgeRecords(world: World) {
+export async function checkRecords(world: World) {
   // The audit logs first: an attempt is stored before its call, so the journals then have it.
   const { changes, denied } = await readAuditLogs(world);
   const journals = await waitFor("the journals", async () => await readJournals(world));
   const findings = [
-    ...judgeCalls(changes, journals),
+    ...checkCalls(changes, journals),
     ...leaks(world, journals),
     ...[...denied].map((path) => `P10: the printed policy does not allow ${path}`),
     ...(await waitFor("the chains", async () => await brokenChains(world, journals))),
@@ -132,17 +132,17 @@ function crashes({ replicas }: World): readonly string[] {
 }
 
 /** What must come true once nothing is broken and the people rest. Gives what is still wrong after four minutes. */
-export async function judgeCalm(world: World, flooded: readonly string[]): Promise<readonly string[]> {
+export async function checkIdle(world: World, flooded: readonly string[]): Promise<readonly string[]> {
   let findings: readonly string[] = ["the store cannot be read"];
   const isSettled = async (): Promise<true | undefined> => {
-    findings = await judgeSettled(world, flooded);
+    findings = await checkSettled(world, flooded);
     return findings.length === 0 || undefined;
   };
   await waitFor("calm", isSettled, { timeoutMs: SETTLING_MS, everyMs: 2000 }).catch(() => undefined);
   return findings;
 }
 
-export async function judgeSettled(world: World, flooded: readonly string[]): Promise<readonly string[]> {
+export async function checkSettled(world: World, flooded: readonly string[]): Promise<readonly string[]> {
   return [...(await untrueRuns(world)), ...lostAlerts(world, flooded), ...(await noise(world))];
 }
 

@@ -13,7 +13,7 @@ import { createDice } from "../support/dice.ts";
 import { restartWithoutKey, unsealAfterRotation } from "./after-rotation.ts";
 import { callCrowd } from "./crowd.ts";
 import { chooseFaults } from "./faults.ts";
-import { judgeCalm, judgeRecords, keepScraping } from "./promises.ts";
+import { checkIdle, checkRecords, keepScraping } from "./promises.ts";
 import { SCENES } from "./scenes.ts";
 import { startWorld } from "./world.ts";
 
@@ -58,7 +58,7 @@ do {
   for (const name of await unsealAfterRotation(world))
     say(`${name} had sealed itself after a rotation, and is unsealed`);
   for (const name of await restartWithoutKey(world)) say(`${name} lacked a key after a rotation, and is restarted`);
-  note(await judgeCalm(world, flooded));
+  note(await checkIdle(world, flooded));
   if (goesOn()) await playScene();
 } while (goesOn());
 ending.abort();
@@ -74,7 +74,7 @@ async function storm(): Promise<void> {
     say(faults.map(([name]) => name).join("; "));
     counts.faults += faults.length;
     await Promise.all(faults.map(async ([, fault]) => await fault({ world, dice: newDice(), flooded })));
-    note((await judgeRecords(world)).findings);
+    note((await checkRecords(world)).findings);
   }
   await crowd.dismiss();
 }
@@ -90,7 +90,7 @@ async function playScene(): Promise<void> {
 }
 
 async function report(): Promise<void> {
-  const { findings: last, changes, journals } = await judgeRecords(world);
+  const { findings: last, changes, journals } = await checkRecords(world);
   note(last);
   if (changes.length === 0) findings.add("no change reached a node, so nothing was proven of P1 and P2");
   const takeovers = [...journals.values()].flat().filter(({ type }) => type === "DriverChanged").length;

@@ -42,7 +42,7 @@ it.each([
   ["https://accounts.google.com", ["unknown-scope"]],
   ["https://login.microsoftonline.com/tenant/v2.0", ["unknown-scope"]],
   ["https://example.okta.com", []],
-])("judges the scope groups at %s: %j", async (issuer, rules) => {
+])("checks the scope groups at %s: %j", async (issuer, rules) => {
   const parts = {
     signIn: { sessionKey, oidc: { scopes: ["email", "groups"] } },
     access: { oidc: { ...oidc, issuer } },

@@ -16,7 +16,7 @@ import {
 import { createFakeServices } from "../actions/fake-services.ts";
 import { forEachCase } from "../support/cases.ts";
 import { exampleOf, targetOf } from "./action-examples.ts";
-import { judgeWithoutNamespaces } from "./judge-policy.ts";
+import { evaluateWithoutNamespaces } from "./evaluate-policy.ts";
 
 /** A way of asking: everything that a check or an action does, by name. */
 type Ask = {
@@ -125,10 +125,10 @@ export function actionContract(action: Action): void {
     const needed = (await callsInEveryWorld(asks))
       .flatMap(({ operates }) => operates ?? [])
       .filter(({ path }) => path !== PERMITTED_POLICY.path);
-    expect(judgeWithoutNamespaces(action.grants, needed)).toEqual({ uncovered: [], unused: [] });
+    expect(evaluateWithoutNamespaces(action.grants, needed)).toEqual({ uncovered: [], unused: [] });
   });
 
-  it("judges by the same values when read twice, in every cluster state", async () => {
+  it("returns the same values when read twice, in every cluster state", async () => {
     await forEachCase(WORLDS, async ({ states }) => {
       const fake = createFakeCluster(states);
       const before = await settle(action.preconditions(contextOf(fake), input));
@@ -158,7 +158,7 @@ function contract(subject: Check | Action, asks: readonly Ask[]): void {
 
   it("declares as policy exactly what its calls need of the token for reading", async () => {
     const needed = (await callsInEveryWorld(asks)).flatMap(({ reads }) => reads ?? []);
-    expect(judgeWithoutNamespaces(subject.policy, needed)).toEqual({ uncovered: [], unused: [] });
+    expect(evaluateWithoutNamespaces(subject.policy, needed)).toEqual({ uncovered: [], unused: [] });
   });
 
   if ("node" in subject.input.shape)

@@ -4,7 +4,7 @@ import { collect } from "../../src/exporter/scrape.ts";
 import { mergePolicy } from "../../src/lib/vault-policy.ts";
 import { fakeCluster, type FakeCluster, type FakeNode, type FakeState } from "../exporter/cluster-fixture.ts";
 import { clock } from "../exporter/scrape.ts";
-import { isOnSuspicion, isUsedByFakes } from "./judge-policy.ts";
+import { isOnSuspicion, isUsedByFakes } from "./evaluate-policy.ts";
 
 const STATES: readonly FakeState[] = [
   "active",

@@ -1,7 +1,7 @@
 import { inspect } from "node:util";
 import { expect, it } from "@jest/globals";
 import { systemTimers } from "../../src/app/system.ts";
-import { judgeKmsKeys } from "../../src/cli/doctor/kms-keys.ts";
+import { evaluateKmsKeys } from "../../src/cli/doctor/kms-keys.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { createKmsKeyCollector } from "../../src/exporter/collectors/kms-key.ts";
 import type { Key } from "../../src/kms/key.ts";
@@ -10,7 +10,7 @@ import { reportOn } from "../../src/kms/report.ts";
 import { createKeyWatch } from "../../src/kms/watch.ts";
 import { silentLogger, type LogFacts } from "../../src/lib/logger.ts";
 import { serveHttp } from "../backup/fault-server.ts";
-import { judged } from "../diagnosis/seen.ts";
+import { evaluateSketch } from "../diagnosis/seen.ts";
 import { fakeCluster } from "../exporter/cluster-fixture.ts";
 import { outcomeOf } from "../exporter/scrape.ts";
 
@@ -100,8 +100,8 @@ async function watchOnce(key: Key) {
   }
   const report = reportOn(key, watch.reading());
   const cluster = fakeCluster({ nodes: [{ name: "vault-0", state: "sealed" }] });
-  const judgement = judged({ facts: { kmsKeys: { keys: [report], unread: undefined } } });
-  const [verdict] = judgeKmsKeys({ judgement }, [report]);
+  const evaluation = evaluateSketch({ facts: { kmsKeys: { keys: [report], unread: undefined } } });
+  const [verdict] = evaluateKmsKeys({ evaluation }, [report]);
   return { report, log, verdict, metrics: await outcomeOf(cluster, createKmsKeyCollector([watch])) };
 }
 

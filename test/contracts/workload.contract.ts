@@ -1,5 +1,5 @@
 import { expect, it } from "@jest/globals";
-import { judgeEviction } from "../../src/actions/shared/kubernetes/budgets.ts";
+import { evaluateEviction } from "../../src/actions/shared/kubernetes/budgets.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import type { Pod, Workload } from "../../src/kubernetes/workload.ts";
 
@@ -64,20 +64,20 @@ export function workloadContract(world: () => WorkloadWorld): void {
 
   it("evicts as the budget says: one ready pod, no second, and one that is not ready; and never a successor", async () => {
     const first = await podWhere("vault-2", ({ isReady }) => isReady);
-    expect(judgeEviction(first, await untilHealthy(first, 3)).allows).toBe(true);
+    expect(evaluateEviction(first, await untilHealthy(first, 3)).allows).toBe(true);
     await evict(first);
     const sealed = await podWhere("vault-2", ({ uid, phase }) => uid !== first.uid && phase === "Running");
     const budgets = await untilHealthy(first, 2);
 
     const other = await podWhere("vault-1", ({ isReady }) => isReady);
-    expect(judgeEviction(other, budgets).allows).toBe(false);
+    expect(evaluateEviction(other, budgets).allows).toBe(false);
     await expect(evict(other)).rejects.toMatchObject({
       reason: "refused",
       message: expect.stringContaining("disruption budget"),
     });
     await expect(evict({ ...sealed, uid: first.uid })).rejects.toMatchObject({ reason: "refused" });
 
-    expect(judgeEviction(sealed, budgets).allows).toBe(true);
+    expect(evaluateEviction(sealed, budgets).allows).toBe(true);
     // Its status may still be changing, and with it its resourceVersion.
     await waitFor("the eviction", async () => await evict(await podWhere("vault-2", () => true)).then(() => true));
     await podWhere("vault-2", ({ uid }) => uid !== sealed.uid);

@@ -5,7 +5,7 @@ import { certificateNotBegun } from "../../src/diagnosis/problems/certificate-no
 import { certificateOtherName } from "../../src/diagnosis/problems/certificate-other-name.ts";
 import { certificateUnknownAuthority } from "../../src/diagnosis/problems/certificate-unknown-authority.ts";
 import type { ListenerCertificate } from "../../src/vault/call.ts";
-import { certificate, found, judged, NOW } from "./seen.ts";
+import { certificate, found, evaluateSketch, NOW } from "./seen.ts";
 
 const DAY_MS = 86_400_000;
 const PROBLEMS = [
@@ -49,7 +49,9 @@ describe("a node's certificate", () => {
   });
 
   it("that has ended is told with the time, and nobody may take its node for lost", () => {
-    const { problems } = judged(showing({ notAfter: Date.UTC(2026, 10, 21, 4, 5) }), { problem: certificateEnded });
+    const { problems } = evaluateSketch(showing({ notAfter: Date.UTC(2026, 10, 21, 4, 5) }), {
+      problem: certificateEnded,
+    });
 
     expect(problems).toMatchObject([{ node: "vault-1", detail: "on 2026-11-21 04:05 UTC", since: NOW - 82_620_000 }]);
     expect(problems[0]?.forbids.map(({ remedy }) => remedy)).toEqual(["remove", "peers.json"]);

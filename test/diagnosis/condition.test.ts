@@ -2,7 +2,7 @@ import { expect, it } from "@jest/globals";
 import { conditionOf } from "../../src/diagnosis/condition.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
 import { buildStatusView } from "../../src/diagnosis/status-view.ts";
-import { judged, newProblem } from "./seen.ts";
+import { evaluateSketch, newProblem } from "./seen.ts";
 
 const sealed = { state: "sealed" } as const;
 
@@ -11,11 +11,11 @@ it.each([
   ["Down", { "vault-0": sealed, "vault-1": sealed, "vault-2": sealed }],
   ["Unknown", { "vault-0": "unreached", "vault-1": "unreached", "vault-2": "unreached" }],
 ] as const)("is %s with the nodes %j", (condition, nodes) => {
-  expect(buildStatusView(judged({ nodes })).condition).toBe(condition);
+  expect(buildStatusView(evaluateSketch({ nodes })).condition).toBe(condition);
 });
 
 const present = PROBLEMS.map((problem) => ({ ...problem, needs: [], find: () => [{ node: "vault-1" }] }));
-const judgements = new Map(present.map((problem) => [problem.name, judged({}, { problem })]));
+const evaluations = new Map(present.map((problem) => [problem.name, evaluateSketch({}, { problem })]));
 
 it.each([
   ["Degraded", "sealed-namespace"],
@@ -24,8 +24,8 @@ it.each([
   ["Down", "no-audit-device-writes"],
   ["Healthy, 1 warning", "unfixed-version"],
 ])("is %s with an active node and %s", (state, name) => {
-  const judgement = judgements.get(name);
-  expect(judgement && buildStatusView(judgement).state).toContain(state);
+  const evaluation = evaluations.get(name);
+  expect(evaluation && buildStatusView(evaluation).state).toContain(state);
 });
 
 it.each([
@@ -34,12 +34,12 @@ it.each([
   ["Degraded", { impact: "maintenance" }],
   ["Healthy", { impact: "advisory" }],
 ] as const)("is %s with a new problem that declares %j", (condition, traits) => {
-  expect(buildStatusView(judged({}, { problem: newProblem(traits) })).condition).toBe(condition);
+  expect(buildStatusView(evaluateSketch({}, { problem: newProblem(traits) })).condition).toBe(condition);
 });
 
 it("is never Healthy while a check is missing", () => {
   const signs = { serves: true, isAlerting: false, hasGaps: true };
-  expect([...judgements.values()].map((each) => conditionOf(each, signs))).not.toContain("Healthy");
+  expect([...evaluations.values()].map((each) => conditionOf(each, signs))).not.toContain("Healthy");
 });
 
 it("takes only critical problems for outages, and only warnings for advisories", () => {
@@ -49,7 +49,7 @@ it("takes only critical problems for outages, and only warnings for advisories",
 });
 
 it("says where a remedy is forbidden, and each reason once", () => {
-  const lines = [...judgements.values()].flatMap((each) => buildStatusView(each).doNot);
+  const lines = [...evaluations.values()].flatMap((each) => buildStatusView(each).doNot);
   expect(lines).toContainEqual(expect.stringMatching(/^Do not restart another node: /u));
   expect(lines).toContainEqual(expect.stringMatching(/^Do not restart any node: /u));
   expect(lines).toContainEqual(expect.stringMatching(/^Do not remove vault-1 from raft or use `peers.json`: /u));

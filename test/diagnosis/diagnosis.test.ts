@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { createDiagnosis, createDiagnosisMemory, DIAGNOSIS_NATIVE } from "../../src/diagnosis/diagnosis.ts";
-import type { Memory } from "../../src/diagnosis/judge.ts";
+import type { Memory } from "../../src/diagnosis/evaluate.ts";
 import { defineProblem } from "../../src/diagnosis/problem.ts";
 import { createReads } from "../../src/exporter/cluster-reads.ts";
 import { fakeCluster, NOW, type FakeClusterOptions } from "../exporter/cluster-fixture.ts";

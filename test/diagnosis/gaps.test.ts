@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { groupByCause, singleAddressGaps } from "../../src/diagnosis/gaps.ts";
-import { judge, type Judgement } from "../../src/diagnosis/judge.ts";
+import { evaluateCluster, type Evaluation } from "../../src/diagnosis/evaluate.ts";
 import { nonMember } from "../../src/diagnosis/problems/non-member.ts";
 import { voteWithoutNode } from "../../src/diagnosis/problems/vote-without-node.ts";
 import { toFailure, type Failure } from "../../src/lib/failure.ts";
@@ -12,10 +12,11 @@ const noLeader = await findActiveNode("prod", [], {}).then(toFailure, toFailure)
 const oneAddress = toFailure(outOfReach("vault-0", "sys/metrics"));
 
 /** One of the two problems needs the members, and the other is in doubt without them. */
-function withoutMembers(unknown: Failure): Judgement {
+function withoutMembers(unknown: Failure): Evaluation {
   const base = seen();
   const facts = { ...base.facts, members: { unknown } };
-  return judge([nonMember, { ...voteWithoutNode, needs: ["members"] }], { ...base, facts }, undefined).judgement;
+  return evaluateCluster([nonMember, { ...voteWithoutNode, needs: ["members"] }], { ...base, facts }, undefined)
+    .evaluation;
 }
 
 it.each([
@@ -26,8 +27,8 @@ it.each([
 });
 
 it.each([noLeader, oneAddress])("is not misled by an error that quotes the message of $subreason", ({ message }) => {
-  const judgement = withoutMembers({ reason: "server-error", retryable: false, message });
+  const evaluation = withoutMembers({ reason: "server-error", retryable: false, message });
 
-  expect(singleAddressGaps(judgement)).toEqual([]);
-  expect(groupByCause(judgement.unknown)).toMatchObject([{ subjects: [nonMember.name, voteWithoutNode.name] }]);
+  expect(singleAddressGaps(evaluation)).toEqual([]);
+  expect(groupByCause(evaluation.unknown)).toMatchObject([{ subjects: [nonMember.name, voteWithoutNode.name] }]);
 });

@@ -19,10 +19,10 @@ describeWith(["vault", "openssl"], "a real HashiCorp Vault", () => {
     await Promise.all([leader.kill(), standby.kill()]);
 
     const poll = createPollCluster(createDiagnosis(), { now: () => Date.now() });
-    const judgement = await poll(cluster, { signal: AbortSignal.timeout(30_000) });
+    const evaluation = await poll(cluster, { signal: AbortSignal.timeout(30_000) });
     await cluster.close();
 
-    expect(buildStatusView(judgement).condition).toBe("Down");
-    expect(judgement.problems[0].name).toBe("majority-lost");
+    expect(buildStatusView(evaluation).condition).toBe("Down");
+    expect(evaluation.problems[0].name).toBe("majority-lost");
   });
 });

@@ -11,14 +11,14 @@ const clock = { now: () => Date.UTC(2026, 10, 22) };
 async function pollNodes(nodes) {
   const cluster = createVaultCluster({ name: "prod", product: "auto", nodes, tls: {} }, { env: {} });
   const { signal } = new AbortController();
-  const judgement = await createDiagnosis().poll(
+  const evaluation = await createDiagnosis().poll(
     createReads(cluster, { clock, signal, timeoutMs: 30_000, native: [] }),
   );
   await cluster.close();
   return {
-    condition: buildStatusView(judgement).condition,
-    first: judgement.problems[0].name,
-    lead: judgement.lead.by,
+    condition: buildStatusView(evaluation).condition,
+    first: evaluation.problems[0].name,
+    lead: evaluation.lead.by,
   };
 }
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { autopilotReport, judgeMember } from "../../src/diagnosis/facts/members.ts";
+import { autopilotReport, evaluateMember } from "../../src/diagnosis/facts/members.ts";
 import { autopilotServer, autopilotState } from "../exporter/cluster-fixture.ts";
 import { NOW } from "./seen.ts";
 
@@ -26,6 +26,6 @@ describe("beside a leader at index 10 000, a member is", () => {
       autopilotServer("vault-1", { lastIndex: 10_000, ...reported }),
     ]);
 
-    expect(judgeMember(autopilotReport(state, "id-vault-1"), own, NOW)).toBe(health);
+    expect(evaluateMember(autopilotReport(state, "id-vault-1"), own, NOW)).toBe(health);
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { objectToInstruction } from "../../src/diagnosis/instructions.ts";
-import { judge } from "../../src/diagnosis/judge.ts";
+import { evaluateCluster } from "../../src/diagnosis/evaluate.ts";
 import { fill } from "../../src/diagnosis/problem.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
 import { createStoredMemory, readMemory, writeMemory } from "../../src/diagnosis/stored-memory.ts";
@@ -35,18 +35,22 @@ const takenOver = (survivor, index = 105, members = ALL) =>
 const TAKEN_OVER = takenOver(following("", 120));
 const MERGED = takenOver(following("vault-1", 200), 200);
 
-/** Judges the states in turn. Between them the memory passes through the store, and through an upgrade of sealwatch. */
+/** Evaluates the states in turn. Between them the memory passes through the store, and through an upgrade of sealwatch. */
 function observe(...states) {
   return states.reduce((last, { afterMs = 15_000, ...sketch }) => {
     const before = last && readMemory(writeMemory(last.memory, "older"), "newer");
-    return judge(PROBLEMS, seen({ ...sketch, at: (before?.at ?? NOW) + afterMs, last: before?.last }), before);
+    return evaluateCluster(
+      PROBLEMS,
+      seen({ ...sketch, at: (before?.at ?? NOW) + afterMs, last: before?.last }),
+      before,
+    );
   }, undefined);
 }
 
-const after = (...states) => observe(...states).judgement;
+const after = (...states) => observe(...states).evaluation;
 const nodesWith = (problem, { problems }) => problems.filter(({ name }) => name === problem).map(({ node }) => node);
-const allows = (judgement, kind, nodes, more = {}) =>
-  objectToInstruction(judgement, { kind, nodes, outage: false, begun: false, ...more }) === undefined;
+const allows = (evaluation, kind, nodes, more = {}) =>
+  objectToInstruction(evaluation, { kind, nodes, outage: false, begun: false, ...more }) === undefined;
 
 /** The problems whose advice has this node come back with its data. */
 function bringingBack(node, { problems, consequences }) {
@@ -75,13 +79,13 @@ describe("a node that a recovery left out", () => {
       [HEALTHY, { ...RECOVERED, facts: { members: [member("vault-0"), member("new", { node: undefined })] } }],
     ],
   ])("may only rejoin empty when %s", (_, states) => {
-    const judgement = after(...states);
+    const evaluation = after(...states);
 
-    expect(nodesWith("non-member", judgement)).toEqual(OLD);
-    expect(bringingBack("vault-1", judgement)).toEqual([]);
-    expect(judgement.problems.flatMap(({ exempt = [] }) => exempt)).toEqual([]);
-    expect(buildStatusView(judgement).hasOldData).toBe(true);
-    expect(["wipe", "unseal", "restart"].filter((kind) => allows(judgement, kind, ["vault-1"]))).toEqual(["wipe"]);
+    expect(nodesWith("non-member", evaluation)).toEqual(OLD);
+    expect(bringingBack("vault-1", evaluation)).toEqual([]);
+    expect(evaluation.problems.flatMap(({ exempt = [] }) => exempt)).toEqual([]);
+    expect(buildStatusView(evaluation).hasOldData).toBe(true);
+    expect(["wipe", "unseal", "restart"].filter((kind) => allows(evaluation, kind, ["vault-1"]))).toEqual(["wipe"]);
   });
 
   it("is brought back by no advice and no instruction, whatever happens next", () => {
@@ -90,27 +94,27 @@ describe("a node that a recovery left out", () => {
       for (const first of down)
         for (const second of [...down, following("vault-0", 100), { state: "uninitialized" }]) {
           const next = state([survivor, first, second], survivor.state === "active" ? ["vault-0"] : undefined);
-          const judgement = after(HEALTHY, RECOVERED, next);
-          const allowed = ["unseal", "restart", "peers.json"].filter((kind) => allows(judgement, kind, ["vault-1"]));
-          const advised = OLD.flatMap((node) => bringingBack(node, judgement));
+          const evaluation = after(HEALTHY, RECOVERED, next);
+          const allowed = ["unseal", "restart", "peers.json"].filter((kind) => allows(evaluation, kind, ["vault-1"]));
+          const advised = OLD.flatMap((node) => bringingBack(node, evaluation));
 
           expect({ next, allowed, advised }).toEqual({ next, allowed: [], advised: [] });
         }
   });
 
   it("keeps its data while the survivor is down, which is started instead", () => {
-    const judgement = after(RECOVERED, state(["closed", "closed", "closed"]));
+    const evaluation = after(RECOVERED, state(["closed", "closed", "closed"]));
 
-    expect(bringingBack("vault-0", judgement)).toContain("majority-lost");
-    expect(allows(judgement, "unseal", ["vault-0"])).toBe(true);
-    expect(allows(judgement, "wipe", ["vault-1"])).toBe(false);
+    expect(bringingBack("vault-0", evaluation)).toContain("majority-lost");
+    expect(allows(evaluation, "unseal", ["vault-0"])).toBe(true);
+    expect(allows(evaluation, "wipe", ["vault-1"])).toBe(false);
   });
 
   it("is suspected without a token, when a node leads without a majority", () => {
-    const judgement = after({ ...RECOVERED, facts: {} });
+    const evaluation = after({ ...RECOVERED, facts: {} });
 
-    expect(bringingBack("vault-1", judgement)).toEqual([]);
-    expect(allows(judgement, "unseal", ["vault-1"])).toBe(false);
+    expect(bringingBack("vault-1", evaluation)).toEqual([]);
+    expect(allows(evaluation, "unseal", ["vault-1"])).toBe(false);
   });
 
   it("is reported although Vault runs it as a healthy standby", () => {
@@ -152,19 +156,19 @@ describe("a takeover by nodes with old data", () => {
       [RECOVERED, TAKEN_OVER, state([leading("vault-0", 200), {}, {}], ALL)],
     ],
   ])("names the copy to protect when %s", (_, states) => {
-    const judgement = after(...states);
+    const evaluation = after(...states);
 
-    expect(nodesWith("data-rolled-back", judgement)).toEqual(["vault-0"]);
-    expect(buildStatusView(judgement).serves).toBe(false);
-    expect(["wipe", "unseal"].filter((kind) => allows(judgement, kind, ["vault-0"]))).toEqual([]);
-    expect(bringingBack("vault-0", judgement)).toEqual([]);
+    expect(nodesWith("data-rolled-back", evaluation)).toEqual(["vault-0"]);
+    expect(buildStatusView(evaluation).serves).toBe(false);
+    expect(["wipe", "unseal"].filter((kind) => allows(evaluation, kind, ["vault-0"]))).toEqual([]);
+    expect(bringingBack("vault-0", evaluation)).toEqual([]);
   });
 
   it("lets only the survivor start once all are stopped", () => {
-    const judgement = after(TAKEN_OVER, state(["closed", "closed", "closed"]));
+    const evaluation = after(TAKEN_OVER, state(["closed", "closed", "closed"]));
 
-    expect(ALL.filter((node) => allows(judgement, "unseal", [node]))).toEqual(["vault-0"]);
-    expect(ALL.filter((node) => bringingBack(node, judgement).length > 0)).toEqual(["vault-0"]);
+    expect(ALL.filter((node) => allows(evaluation, "unseal", [node]))).toEqual(["vault-0"]);
+    expect(ALL.filter((node) => bringingBack(node, evaluation).length > 0)).toEqual(["vault-0"]);
   });
 
   it.each([
@@ -173,10 +177,10 @@ describe("a takeover by nodes with old data", () => {
     ["the survivor has rejoined empty", [takenOver(following("vault-1", 110), 110)], []],
     ["the survivor has followed them for a day", [MERGED, { ...MERGED, afterMs: 25 * HOUR_MS }], []],
   ])("ends when %s", (_, states, nonMembers) => {
-    const judgement = after(HEALTHY, RECOVERED, TAKEN_OVER, ...states);
+    const evaluation = after(HEALTHY, RECOVERED, TAKEN_OVER, ...states);
 
-    expect(nodesWith("data-rolled-back", judgement)).toEqual([]);
-    expect(judgement.topology.nonMembers).toEqual(nonMembers);
+    expect(nodesWith("data-rolled-back", evaluation)).toEqual([]);
+    expect(evaluation.topology.nonMembers).toEqual(nonMembers);
   });
 
   it.each([

@@ -1,7 +1,7 @@
 import { readdirSync } from "node:fs";
 import { describe, expect, it } from "@jest/globals";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
-import { judged } from "./seen.ts";
+import { evaluateSketch } from "./seen.ts";
 
 const FOLDER = new URL("../../src/diagnosis/problems/", import.meta.url);
 
@@ -13,7 +13,7 @@ describe("the problems", () => {
   });
 
   it("are none in a healthy cluster", () => {
-    expect(judged({}).problems).toEqual([]);
+    expect(evaluateSketch({}).problems).toEqual([]);
   });
 
   it("explain only problems that there are", () => {

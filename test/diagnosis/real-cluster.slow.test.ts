@@ -3,7 +3,7 @@ import { createPollCluster } from "../../src/app/diagnose.ts";
 import type { OpenBaoCluster, OpenBaoNode, ServerProduct } from "../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { createDiagnosis } from "../../src/diagnosis/diagnosis.ts";
-import type { Judgement } from "../../src/diagnosis/judge.ts";
+import type { Evaluation } from "../../src/diagnosis/evaluate.ts";
 import { createMemoryStore } from "../../src/runs/store/sqlite/open.ts";
 import { createVaultCluster } from "../../src/vault/create-cluster.ts";
 import { openBaoForTest } from "../support/openbao.ts";
@@ -18,7 +18,7 @@ const REMOVED: Readonly<Record<ServerProduct, string>> = { vault: "removed-node"
 describeWith(["vault", "openssl"], "a real HashiCorp Vault", () => troubles("vault"));
 describeWith(["openbao", "openssl"], "a real OpenBao", () => troubles("openbao"));
 
-type Poll = () => Promise<Judgement>;
+type Poll = () => Promise<Evaluation>;
 
 function troubles(product: ServerProduct): void {
   let servers: OpenBaoCluster;
@@ -49,7 +49,7 @@ function troubles(product: ServerProduct): void {
   });
 
   /** The problems that have an alert, each with its node. */
-  const namesOf = ({ problems }: Judgement): readonly string[] =>
+  const namesOf = ({ problems }: Evaluation): readonly string[] =>
     problems.flatMap(({ name, node, alert }) => (alert === undefined ? [] : [[name, node ?? ""].join(" ").trim()]));
   /** On a busy machine the cluster may be without a leader for a moment, and then some problems cannot be seen. */
   const untilThere = async (...wanted: readonly string[]): Promise<void> => {
@@ -60,9 +60,9 @@ function troubles(product: ServerProduct): void {
   };
   const untilWell = async (): Promise<void> => {
     await waitFor("no problem", async () => {
-      const judgement = await poll();
-      const isEvaluated = judgement.unknown.every(({ name }) => name !== "quorum-at-risk");
-      return isEvaluated && namesOf(judgement).length === 0 ? true : undefined;
+      const evaluation = await poll();
+      const isEvaluated = evaluation.unknown.every(({ name }) => name !== "quorum-at-risk");
+      return isEvaluated && namesOf(evaluation).length === 0 ? true : undefined;
     });
   };
   const standbys = async (): Promise<readonly OpenBaoNode[]> => {
@@ -78,10 +78,10 @@ function troubles(product: ServerProduct): void {
     const [standby] = await standbys();
     const pollWithoutTls = watch((node) => (node === standby ? node.address.replace("https:", "http:") : node.address));
 
-    const judgement = await pollWithoutTls();
+    const evaluation = await pollWithoutTls();
 
-    expect(namesOf(judgement)).toEqual([`refusing-node ${standby?.name}`]);
-    expect(judgement.problems[0]?.detail).toContain("https");
+    expect(namesOf(evaluation)).toEqual([`refusing-node ${standby?.name}`]);
+    expect(evaluation.problems[0]?.detail).toContain("https");
   });
 
   it("has standbys without the leader's key after a rotation that was cut off, until each is restarted", async () => {
@@ -89,9 +89,9 @@ function troubles(product: ServerProduct): void {
     const nodes = await standbys();
 
     const lacking = await waitFor("two standbys that are lost for that reason", async () => {
-      const judgement = await poll();
-      const lost = judgement.consequences.filter(({ name }) => name === "quorum-at-risk");
-      return lost.length === 2 ? namesOf(judgement) : undefined;
+      const evaluation = await poll();
+      const lost = evaluation.consequences.filter(({ name }) => name === "quorum-at-risk");
+      return lost.length === 2 ? namesOf(evaluation) : undefined;
     });
     const writes = await Promise.all(
       nodes.map(async (node) => await servers.call(node, "PUT", "sys/policies/acl/passed-on", { policy: "# none" })),

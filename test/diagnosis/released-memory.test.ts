@@ -7,7 +7,7 @@ import { buildName } from "../../src/lib/package/files.ts";
 import { openSqliteStore } from "../../src/runs/store/sqlite/open.ts";
 import { createManualTime } from "../runs/runner/manual-time.ts";
 import { temporaryFiles } from "../runs/store/sqlite/temporary-file.ts";
-import { judged } from "./seen.ts";
+import { evaluateSketch } from "./seen.ts";
 
 const temporaryFile = temporaryFiles();
 const QUORUM_LOST_AT = 1_798_760_359_532;
@@ -34,7 +34,7 @@ describe("the diagnosis memory of release 1.1.0", () => {
       "vault-1": "closed",
       "vault-2": "closed",
     } as const;
-    const { problems, topology } = judged({ nodes, last: before.last, at: before.at + 5000 }, { before });
+    const { problems, topology } = evaluateSketch({ nodes, last: before.last, at: before.at + 5000 }, { before });
 
     expect(problems[0]).toMatchObject({ name: "majority-lost", since: QUORUM_LOST_AT });
     expect(topology).toMatchObject({ isAssumed: false, needed: 2 });

@@ -1,12 +1,12 @@
 import { describe, expect, it } from "@jest/globals";
 import { objectToInstruction } from "../../src/diagnosis/instructions.ts";
-import { judged, member } from "./seen.ts";
+import { evaluateSketch, member } from "./seen.ts";
 
 const wipe = (node: string) => ({ kind: "wipe", nodes: [node], outage: false, begun: false }) as const;
 
 describe("wiping a node that discovery does not list, without failure tolerance", () => {
   const withMembers = (second: object = {}) =>
-    judged({ facts: { members: [member("vault-0"), { ...member("vault-1"), ...second }] } });
+    evaluateSketch({ facts: { members: [member("vault-0"), { ...member("vault-1"), ...second }] } });
 
   it("is allowed if every member is another node", () => {
     expect(objectToInstruction(withMembers(), wipe("removed"))).toBeUndefined();

@@ -1,12 +1,12 @@
 import { describe, expect, it } from "@jest/globals";
 import fc from "fast-check";
 import { objectToInstruction } from "../../src/diagnosis/instructions.ts";
-import { judge } from "../../src/diagnosis/judge.ts";
+import { evaluateCluster } from "../../src/diagnosis/evaluate.ts";
 import { fill } from "../../src/diagnosis/problem.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
 import { buildStatusView } from "../../src/diagnosis/status-view.ts";
 import { createProblemsCollector } from "../../src/exporter/collectors/problems.ts";
-import { certificate, judged, member, NOW, seen } from "./seen.ts";
+import { certificate, evaluateSketch, member, NOW, seen } from "./seen.ts";
 
 /** The remedies that a text advises, recognised by its wording alone. The most dangerous first. */
 const ORDERS = {
@@ -38,7 +38,7 @@ describe.each(PROBLEMS)("the advice on $name", (problem) => {
     const present = PROBLEMS.filter(({ name }) => name === problem.name || problem.explains?.includes(name)).map(
       (each) => ({ ...each, needs: [], find: () => [{ node: "vault-1" }] }),
     );
-    const { problems } = judge(present, seen(), undefined).judgement;
+    const { problems } = evaluateCluster(present, seen(), undefined).evaluation;
 
     expect(problems.find(({ name }) => name === problem.name).helps).toBe(
       fill(problem.helps, { cluster: "prod", node: "vault-1" }),
@@ -54,7 +54,7 @@ const lacksKey = { view: { refusals: [{ path: "sys/leader", message: "no decrypt
 const sealOf = (node) => ({ operations: { seals: [{ run: "run-1", by: "alice", at: NOW, node }], lifted: [] } });
 const HANGS = { nodes: { "vault-0": "silent" } };
 
-const helpsOf = (name, sketch) => judged(sketch).problems.find((found) => found.name === name).helps;
+const helpsOf = (name, sketch) => evaluateSketch(sketch).problems.find((found) => found.name === name).helps;
 
 describe("advice that would do harm", () => {
   it.each([
@@ -87,7 +87,7 @@ describe("advice that would do harm", () => {
 
   it("is named in a series, by which the alerts leave it out too", async () => {
     const withheldAt = async (sketch) => {
-      const families = await createProblemsCollector({ poll: async () => judged(sketch) }).collect({});
+      const families = await createProblemsCollector({ poll: async () => evaluateSketch(sketch) }).collect({});
       return families.find(({ name }) => name === "sealwatch_problem_advice_withheld").samples;
     };
 
@@ -106,7 +106,7 @@ describe("advice that would do harm", () => {
     const members = [member("vault-0"), ...NAMES.slice(1).map((name) => member(name, { healthy: false }))];
     const progress = { nodes: {} };
     const view = buildStatusView(
-      judged({ nodes: { "vault-1": lacksKey, "vault-2": lacksKey }, facts: { members, progress } }),
+      evaluateSketch({ nodes: { "vault-1": lacksKey, "vault-2": lacksKey }, facts: { members, progress } }),
     );
 
     expect(view.problems.map(({ helps }) => helps.slice(0, 15))).toEqual(["Restart vault-1", "Restart vault-2"]);
@@ -178,11 +178,11 @@ describe("in any cluster state", () => {
     const kinds = new Set();
     fc.assert(
       fc.property(CLUSTER_STATE, (sketch) => {
-        const judgement = judged(sketch);
-        for (const { helps, isWithheld } of judgement.problems)
+        const evaluation = evaluateSketch(sketch);
+        for (const { helps, isWithheld } of evaluation.problems)
           kinds.add(isWithheld === true ? "withheld" : ordersIn(helps)[0]);
 
-        expect(contradictions(judgement)).toEqual([]);
+        expect(contradictions(evaluation)).toEqual([]);
       }),
       { seed: 62, numRuns: 3000 },
     );
@@ -193,7 +193,7 @@ describe("in any cluster state", () => {
 
 describe("an accepted outage", () => {
   const objection = (sketch, asked) =>
-    objectToInstruction(judged(sketch), { nodes: ["vault-0"], outage: true, begun: false, ...asked });
+    objectToInstruction(evaluateSketch(sketch), { nodes: ["vault-0"], outage: true, begun: false, ...asked });
   const DOWN = { nodes: Object.fromEntries(NAMES.map((name) => [name, "closed"])) };
 
   it.each(["stop", "restart"])("waives the quorum for a %s, and nothing else", (kind) => {

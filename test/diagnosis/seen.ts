@@ -3,7 +3,7 @@ import { FACTS, type FactName, type Facts } from "../../src/diagnosis/facts/inde
 import type { Member } from "../../src/diagnosis/facts/members.ts";
 import { followLeaderless, followProgress } from "../../src/diagnosis/facts/progress.ts";
 import { followShares } from "../../src/diagnosis/facts/seal.ts";
-import { judge, type FoundProblem, type Judgement, type Memory } from "../../src/diagnosis/judge.ts";
+import { evaluateCluster, type FoundProblem, type Evaluation, type Memory } from "../../src/diagnosis/evaluate.ts";
 import { findLead, type Lead } from "../../src/diagnosis/lead.ts";
 import type { NodeView, Silence, NodeStatus } from "../../src/diagnosis/observation.ts";
 import type { ProblemTraits } from "../../src/diagnosis/problem-traits.ts";
@@ -55,7 +55,7 @@ export type Sketch = {
   readonly formerId?: string;
 };
 
-/** Makes what problems are judged by. */
+/** Builds the cluster state on which problems are evaluated. */
 export function seen({ nodes = {}, only = ["vault-0", "vault-1", "vault-2"], ...sketch }: Sketch = {}): Seen {
   const { facts = {}, last = {}, at = NOW } = sketch;
   const names = [...new Set([...only, ...Object.keys(nodes)])];
@@ -88,14 +88,17 @@ export function seen({ nodes = {}, only = ["vault-0", "vault-1", "vault-2"], ...
   };
 }
 
-/** Judges a sketch by every problem, or by one alone. */
-export function judged(sketch: Sketch, { problem, before }: { problem?: Problem; before?: Memory } = {}): Judgement {
-  return judge(problem === undefined ? PROBLEMS : [problem], seen(sketch), before).judgement;
+/** Evaluates a sketch by every problem, or by one alone. */
+export function evaluateSketch(
+  sketch: Sketch,
+  { problem, before }: { problem?: Problem; before?: Memory } = {},
+): Evaluation {
+  return evaluateCluster(problem === undefined ? PROBLEMS : [problem], seen(sketch), before).evaluation;
 }
 
 /** What one problem finds: the nodes (or `""` for the whole cluster), each with its detail. `undefined`: it cannot say. */
 export function found(problem: Problem, sketch: Sketch = {}): readonly (readonly [string, string?])[] | undefined {
-  const { problems, consequences, unknown } = judged(sketch, { problem });
+  const { problems, consequences, unknown } = evaluateSketch(sketch, { problem });
   if (unknown.length > 0) return undefined;
   return [...problems, ...consequences].map(({ node = "", detail }: FoundProblem) =>
     detail === undefined ? [node] : [node, detail],

@@ -1,12 +1,12 @@
 import { describe, expect, it } from "@jest/globals";
 import { notForwarding } from "../../src/diagnosis/facts/forwarding.ts";
 import { withLead } from "../../src/diagnosis/heartbeats.ts";
-import { judge, type Memory } from "../../src/diagnosis/judge.ts";
+import { evaluateCluster, type Memory } from "../../src/diagnosis/evaluate.ts";
 import { findLead } from "../../src/diagnosis/lead.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
 import { buildStatusView } from "../../src/diagnosis/status-view.ts";
 import { FailureError, type FailureReason } from "../../src/lib/failure.ts";
-import { judged, NOW, seen } from "./seen.ts";
+import { evaluateSketch, NOW, seen } from "./seen.ts";
 
 const OPENBAO = { hasVaultOnlyKeys: false, haConnectionHealthy: undefined, heartbeatAgeMs: undefined };
 
@@ -52,7 +52,7 @@ describe.each([
       const leader = async () => ({ ...observation.nodes[1].status.leader, ...meanwhile });
       const cluster = { node: (name: string) => ({ ...reads.cluster.node(name), leader }) };
       const { lead } = await withLead({ ...reads, cluster }, observation);
-      ({ judgement: reported, memory: before } = judge(PROBLEMS, seen({ ...sketch, lead }), before));
+      ({ evaluation: reported, memory: before } = evaluateCluster(PROBLEMS, seen({ ...sketch, lead }), before));
     }
     return {
       names: reported.problems.filter(hasAlert).map(({ name }) => name),
@@ -117,7 +117,7 @@ describe("standbys that may not reach the leader", () => {
       value: { leaderIndex: 90, nodes: { "vault-1": getsData, "vault-2": getsData } },
       at: NOW - 5000,
     };
-    const { problems } = judged({ nodes, facts: { notForwarding: cut }, last: { progress } });
+    const { problems } = evaluateSketch({ nodes, facts: { notForwarding: cut }, last: { progress } });
     return {
       asked: asked.length,
       told: problems.filter(hasAlert).map(({ name, node = "" }) => `${name} ${node}`.trim()),
@@ -133,13 +133,13 @@ describe("standbys that may not reach the leader", () => {
   });
 
   it.each(["aborted", "rate-limited", "unreachable"] as const)(
-    "are not judged by a request that is %s",
+    "are not blamed for a request that is %s",
     async (reason) => {
       await expect(tried(["vault-1", "vault-2"], [], reason)).rejects.toThrow(reason);
     },
   );
 
-  it("are not judged by a timeout if they are as slow without forwarding", async () => {
+  it("are not blamed for a timeout if they are as slow without forwarding", async () => {
     await expect(tried(["vault-1", "vault-2"], [SLOW_LINK])).rejects.toThrow("timeout");
   });
 

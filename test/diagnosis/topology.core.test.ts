@@ -69,12 +69,12 @@ async function stage(
   for (const name of sealed) simulated.seal(name);
   for (const name of stopped) await simulated.stop(name);
   now += afterMs;
-  const judgement = await services.diagnose(cluster, { signal });
+  const evaluation = await services.diagnose(cluster, { signal });
   return {
     simulated,
     context: { cluster, services, signal, clock },
-    topology: judgement.topology,
-    found: [...judgement.problems, ...judgement.consequences].map(({ name }) => name),
+    topology: evaluation.topology,
+    found: [...evaluation.problems, ...evaluation.consequences].map(({ name }) => name),
     [Symbol.asyncDispose]: async () => void (await Promise.all([cluster.close(), simulated.close()])),
   };
 }

@@ -42,7 +42,7 @@ describe("collect", () => {
     ]);
   });
 
-  it("reports the problems that it can judge when one of the diagnosis' reads outlasts the deadline", async () => {
+  it("reports the problems that it can evaluate when one of the diagnosis' reads outlasts the deadline", async () => {
     const deadline = new AbortController();
     const troubled = fakeCluster({
       nodes: [

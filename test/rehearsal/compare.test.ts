@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { compare, diff, type Facts } from "../../src/rehearsal/judge.ts";
+import { compare, diff, type Facts } from "../../src/rehearsal/evaluate.ts";
 import type { Expectation } from "../../src/rehearsal/test-file.ts";
 
 const facts: Facts = {

@@ -11,9 +11,9 @@ import { NOT_RUN, whoRuns } from "./who-runs.ts";
 const files = await allFiles();
 const everywhere = [...shellLines, ...codeSpans];
 
-/** What `judge` finds in each, behind the place. */
-const faultsIn = (written: readonly Written[], judge: (line: string) => readonly string[]): readonly string[] =>
-  written.flatMap(({ file, line }) => judge(line).map((fault) => `${file}: ${line}: ${fault}`));
+/** The faults that `check` finds in each, prefixed with their position. */
+const faultsIn = (written: readonly Written[], check: (line: string) => readonly string[]): readonly string[] =>
+  written.flatMap(({ file, line }) => check(line).map((fault) => `${file}: ${line}: ${fault}`));
 
 const allOf = (text: string, form: RegExp): readonly string[] => [...text.matchAll(form)].map(([found]) => found);
 

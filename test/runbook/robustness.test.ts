@@ -11,8 +11,8 @@ import { FULL_RUN } from "../support/tiers.ts";
 
 const texts = fixtures.map(readFixture);
 
-/** Judges a text as the catalog does, and says whether it was taken. */
-function judge(text: string): "taken" | "refused" {
+/** Validates a text as the catalog does, and says whether it was accepted. */
+function validate(text: string): "taken" | "refused" {
   const parsing = parseRunbook("fuzz.yaml", text);
   if (!parsing.ok) {
     expect(parsing.findings.length).toBeGreaterThan(0);
@@ -41,7 +41,7 @@ const edit = fc.record({
 
 describe("parsing and linting", () => {
   it("never throw for any text", () => {
-    fc.assert(fc.property(fc.string({ unit: "binary" }), (text) => judge(text) === "refused"));
+    fc.assert(fc.property(fc.string({ unit: "binary" }), (text) => validate(text) === "refused"));
   });
 
   it("never throw for runbooks that were edited blindly", () => {
@@ -51,7 +51,7 @@ describe("parsing and linting", () => {
           const from = at % (held.length + 1);
           return held.slice(0, from) + insert + held.slice(from + remove);
         }, text);
-        judge(edited);
+        validate(edited);
       }),
       { numRuns: FULL_RUN ? 500 : 100 },
     );
@@ -61,8 +61,8 @@ describe("parsing and linting", () => {
     const head = { id: "a", title: "a", meaning: "a", impact: "a", verify: "a", escalate: "a", inputs: {}, steps: [] };
     fc.assert(
       fc.property(fc.constantFrom("id", "inputs", "steps", "extra"), fc.jsonValue(), (key, value) => {
-        expect(judge(stringify({ ...head, [key]: value }))).toBe("refused");
-        expect(judge(stringify(value))).toBe("refused");
+        expect(validate(stringify({ ...head, [key]: value }))).toBe("refused");
+        expect(validate(stringify(value))).toBe("refused");
       }),
     );
   });

@@ -19,7 +19,7 @@ export async function writeRules(directory: string, tuning: Tuning): Promise<rea
 export const PROBLEM_ALERTS: readonly string[] = PROBLEMS.flatMap(({ alert }) => alert ?? []);
 
 /**
- * These alerts wait one second instead of minutes, and the others are left out: those judge trends and upkeep, and a
+ * These alerts wait one second instead of minutes, and the others are left out: those evaluate trends and upkeep, and a
  * bare cluster on a busy machine would earn them.
  */
 export async function impatient(alerts: readonly string[] = PROBLEM_ALERTS): Promise<Tuning> {

@@ -83,7 +83,7 @@ describeOnBoth(["vault", "openbao", "postgresql", "prometheus", "alertmanager"],
       const ever = async (series: string) => await world.prometheus.query(`max_over_time(${series}[1d]) > 0`);
       expect(await alertsEver(world.prometheus)).toEqual([]);
       expect(await ever(`sealwatch_problem{problem=~"${OF_CLIENTS.join("|")}"}`)).toEqual([]);
-      // The failures were seen, and judged to be harmless.
+      // The failures were seen, and found harmless.
       expect(await ever('sealwatch_mount_failures_total{mount="auth/userpass/"}')).toHaveLength(1);
       expect(await ever('sealwatch_problem_judged{problem="mount-failing"}')).toHaveLength(1);
     },

@@ -2,7 +2,7 @@ import { expect, it } from "@jest/globals";
 import type { ServerProduct } from "../../src/demo/openbao/openbao.ts";
 import { fill, type Problem } from "../../src/diagnosis/problem.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
-import { oneLine } from "../../src/rehearsal/judge.ts";
+import { oneLine } from "../../src/rehearsal/evaluate.ts";
 import { playScenes } from "../alerts/scenes/play-scenes.ts";
 import type { Scene } from "../alerts/scenes/scene.ts";
 import { impatient } from "../support/rules.ts";
@@ -88,8 +88,8 @@ async function play(world: TroubledWorld, trouble: Trouble): Promise<void> {
 
   if (heal !== undefined) {
     await heal();
-    const judged = `sealwatch_problem_judged{problem="${problem.name}"} == 1`;
-    await waitForSeries(world.prometheus, `${judged} unless on () ${series} and on () ${ONE_LEADER}`);
+    const evaluatedQuery = `sealwatch_problem_judged{problem="${problem.name}"} == 1`;
+    await waitForSeries(world.prometheus, `${evaluatedQuery} unless on () ${series} and on () ${ONE_LEADER}`);
   }
 }
 

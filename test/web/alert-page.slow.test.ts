@@ -6,7 +6,7 @@ import { buildStatusView } from "../../src/diagnosis/status-view.ts";
 import { loadCatalog } from "../../src/runbook/catalog/load.ts";
 import { createWebRouter } from "../../src/web/router.ts";
 import { startHttpServer } from "../../src/web/server/server.ts";
-import { judged, NOW } from "../diagnosis/seen.ts";
+import { evaluateSketch, NOW } from "../diagnosis/seen.ts";
 import { runbookOf } from "../slack/fake-bot.ts";
 import { WELL } from "../slack/status-views.ts";
 import { describeWith } from "../support/real.ts";
@@ -54,7 +54,7 @@ describeWith(["chromium"], "the page that an alert links to, on a phone", () => 
   async function open(id: string, name?: string): Promise<string> {
     const problem = PROBLEMS.find((each) => each.name === name);
     view = problem
-      ? buildStatusView(judged({}, { problem: { ...problem, needs: [], find: () => [{ node: "vault-2" }] } }))
+      ? buildStatusView(evaluateSketch({}, { problem: { ...problem, needs: [], find: () => [{ node: "vault-2" }] } }))
       : WELL;
     await page.goto(`${address}/runbooks/${id}?cluster=prod&node=vault-2`);
     return await page.locator("main").innerText();

@@ -11,7 +11,7 @@ import { flowOf } from "../../src/runs/engine/flow.ts";
 import { clusterBrief } from "../../src/web/pages/cluster-brief.ts";
 import { shortProcedure } from "../../src/web/pages/short-procedure.ts";
 import type { Start } from "../../src/web/pages/start-form.ts";
-import { judged, NOW } from "../diagnosis/seen.ts";
+import { evaluateSketch, NOW } from "../diagnosis/seen.ts";
 
 type Entry = Start["entry"];
 
@@ -78,7 +78,7 @@ it("guards the shipped procedures by their declarations, whatever their wording"
 it("does not take a node's name for a forbidden remedy", () => {
   const clusters = PROBLEMS.slice(0, 1).map((base) => {
     const problem = { ...base, needs: [], find: () => [{ node: "unseal-1", forbids: { restart: "-" } }] };
-    return { view: buildStatusView(judged({}, { problem })), measures: undefined };
+    return { view: buildStatusView(evaluateSketch({}, { problem })), measures: undefined };
   });
   const { forbidden } = clusterBrief(clusters, { now: NOW, mayRead: true }, { runbook: "own", node: undefined });
   expect(forbidden).toEqual(["restart"]);

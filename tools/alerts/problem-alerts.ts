@@ -39,9 +39,9 @@ ${rules.join("\n")}
 }
 
 /**
- * The part after `or` keeps a firing alert while no replica can judge the problem, so that "unknown" does not resolve
- * it. A page is kept for an hour at most; by then VaultProblemUnconfirmed has made a ticket of it. A problem that
- * needs no fact is always judged.
+ * The part after `or` keeps a firing alert while no replica can evaluate the problem, so that "unknown" does not
+ * resolve it. A page is kept for an hour at most; by then VaultProblemUnconfirmed has made a ticket of it. A problem
+ * that needs no fact is always evaluated.
  */
 function ruleOf(problem: Problem, takesNode: (runbook: string) => boolean): string {
   const { name, alert, severity, says, runbook = ANY_PROBLEM, settlesMs, needs } = problem;

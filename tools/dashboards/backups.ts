@@ -8,7 +8,7 @@ const NO_DESTINATION = "No destination is configured, or none can be listed.";
 const written = highest("sealwatch_backup_last_object_timestamp_seconds", "destination");
 const interval = highest("sealwatch_backup_interval_seconds", "destination");
 
-/** By destination, judged as the alert VaultBackupStale does. */
+/** By destination, evaluated as the alert VaultBackupStale does. */
 const state = {
   query: `2 * (abs(time() - ${written}) > bool 2 * ${interval}) or 0 * ${interval} + 1`,
   valueLabels: { 0: ["recent", "green"], 1: ["not listed", "orange"], 2: ["overdue", "red"] },

@@ -50,13 +50,13 @@ export function createBackupAge(destinations: readonly DatedDestination[], clock
       const [failed] = listings.filter((each) => each.status === "rejected");
       const good = listings.filter((each) => each.status === "fulfilled");
       if (good.length === 0 && failed !== undefined) throw failed.reason;
-      return newestOf(listings.map((each, index) => judgeListing(own[index], each, clock.now())));
+      return newestOf(listings.map((each, index) => evaluateListing(own[index], each, clock.now())));
     },
     close: () => stopping.abort(),
   };
 }
 
-function judgeListing(
+function evaluateListing(
   place: DatedDestination | undefined,
   listed: PromiseSettledResult<VerifiedListing>,
   now: Timestamp,
@@ -109,7 +109,7 @@ function cachedListing({ destination, refreshMs, verifier }: DatedDestination, c
     const cached =
       !anew && known !== undefined && cacheAge(known.at, clock.now()) < refreshMs ? known.listing : undefined;
     const listing = cached ?? (await (underWay ??= list()));
-    return verifier?.()?.judge(listing) ?? listing;
+    return verifier?.()?.evaluate(listing) ?? listing;
   };
 }
 

@@ -43,7 +43,7 @@ export const databaseReconnect = defineAction({
     return { connection: name.connection };
   },
   probe: async (context, name, { isAnswered = false }) =>
-    await orUnknown(context, async () => await judgeAnswer(context, name, isAnswered)),
+    await orUnknown(context, async () => await evaluateResponse(context, name, isAnswered)),
   verifyWithinMs: 5000,
 });
 
@@ -57,7 +57,7 @@ function verifiesFact({ mount, connection }: ConnectionName, found: DatabaseConn
 }
 
 /** The answer is the proof, unless `verify_connection` was switched off meanwhile. */
-async function judgeAnswer(context: ActionContext, name: ConnectionName, isAnswered: boolean): Promise<Probe> {
+async function evaluateResponse(context: ActionContext, name: ConnectionName, isAnswered: boolean): Promise<Probe> {
   const found = await readConnection(context, await readActive(context), name);
   if (found?.verifies !== true) return { verdict: "not-done", evidence: verifiesFact(name, found).text };
   if (!isAnswered) return { verdict: "not-done", evidence: `no login of ${name.connection} was seen` };

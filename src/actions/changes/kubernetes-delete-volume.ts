@@ -64,7 +64,7 @@ export const kubernetesDeleteVolume = defineAction({
   },
   probe: async (context, { node, uid }) => {
     const name = dataClaimNameOf(context, node);
-    return await orUnknown(context, async () => judgeClaim(name, uid, await workloadOf(context).claims(context)));
+    return await orUnknown(context, async () => evaluateClaim(name, uid, await workloadOf(context).claims(context)));
   },
   verifyWithinMs: 10_000,
 });
@@ -103,7 +103,7 @@ function raftFacts(context: ActionContext, view: RaftView, target: PodTarget): r
   ];
 }
 
-function judgeClaim(name: string, uid: string, claims: readonly Claim[]): Probe {
+function evaluateClaim(name: string, uid: string, claims: readonly Claim[]): Probe {
   const claim = claims.find((each) => each.uid === uid);
   if (claim === undefined) return { verdict: "done", evidence: `the claim ${name} with this uid is gone` };
   if (claim.isTerminating) return { verdict: "done", evidence: `the claim ${name} is deleted once its pod terminates` };

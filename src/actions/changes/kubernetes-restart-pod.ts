@@ -5,7 +5,7 @@ import { PERMISSIONS } from "../../lib/kubernetes-role.ts";
 import { mergePolicy } from "../../lib/vault-policy.ts";
 import { defineAction, type ActionContext, type Precondition, type Probe } from "../action.ts";
 import { orUnknown, refusedCall } from "../shared/calls.ts";
-import { judgeEviction } from "../shared/kubernetes/budgets.ts";
+import { evaluateEviction } from "../shared/kubernetes/budgets.ts";
 import { readLossFacts } from "../shared/kubernetes/loss.ts";
 import {
   isOutdated,
@@ -57,7 +57,7 @@ export const kubernetesRestartPod = defineAction({
   },
   probe: async (context, { node, uid }) => {
     const name = podNameOf(context, node);
-    return await orUnknown(context, async () => judgePod(name, uid, await workloadOf(context).pod(name, context)));
+    return await orUnknown(context, async () => evaluatePod(name, uid, await workloadOf(context).pod(name, context)));
   },
   // The official charts give a pod 10 s to end, and Kubernetes' default is 30 s.
   verifyWithinMs: 120_000,
@@ -75,7 +75,7 @@ async function readFacts(context: ActionContext, input: Input): Promise<readonly
     workload.budgets(pod.labels, context),
     readPermittedFact(context, PERMISSIONS.evictPod),
   ]);
-  const { allows, why } = judgeEviction(pod, budgets);
+  const { allows, why } = evaluateEviction(pod, budgets);
   const budget = { name: "budget", ok: allows, value: allows, text: why };
   return [podFact(pod, set), templateFact(pod, set, input), ...loss, budget, permitted];
 }
@@ -114,7 +114,7 @@ function templateFact(pod: Pod, set: StatefulSet, { update }: Input): Preconditi
   return { ...fact, ok: update, text: update ? change : `${change}: that is an upgrade, not just a restart` };
 }
 
-function judgePod(name: string, uid: string, pod: Pod | undefined): Probe {
+function evaluatePod(name: string, uid: string, pod: Pod | undefined): Probe {
   if (pod === undefined) return { verdict: "done", evidence: `the pod ${name} is gone, and no new one is there yet` };
   if (pod.uid !== uid) return { verdict: "done", evidence: `${name} is a new pod (uid ${pod.uid})` };
   if (pod.isTerminating)

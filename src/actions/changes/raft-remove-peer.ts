@@ -151,7 +151,7 @@ function isTheLeader(name: string): FailureError {
   });
 }
 
-/** Everything that a removal of `node` is judged by, read at the same moment. */
+/** The facts that decide whether `node` may be removed, read at the same moment. */
 type RemovalFacts = {
   readonly node: string;
   readonly view: RaftView;

@@ -167,10 +167,10 @@ async function readBehind(
   followers: readonly Seat[],
 ): Promise<readonly string[]> {
   const { raftCommittedIndex: committed = 0 } = await active.leader(nodeRead(context));
-  const judged = await Promise.all(
+  const results = await Promise.all(
     followers.map(async ({ name }) => ({ name, applied: await readApplied(context, name) })),
   );
-  return judged
+  return results
     .filter(({ applied }) => applied === undefined || committed - applied > FOLLOWER_LAG.runbook)
     .map(({ name }) => name);
 }

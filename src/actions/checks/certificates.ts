@@ -78,14 +78,14 @@ export const certificates = defineCheck({
   },
 });
 
-type Judging = { readonly leaders: readonly string[]; readonly now: Timestamp; readonly days: number };
+type EvaluationContext = { readonly leaders: readonly string[]; readonly now: Timestamp; readonly days: number };
 
-function toShown({ node, listener, health, state }: SeenNode, judging: Judging): readonly Shown[] {
+function toShown({ node, listener, health, state }: SeenNode, evaluationContext: EvaluationContext): readonly Shown[] {
   const certificate = listener?.certificate;
   if (certificate === undefined) return [];
   const { hostname, port } = new URL(node.address);
-  const leads = state === "active" || judging.leaders.includes(node.name);
-  const verdict = verdictOf(certificate, judging);
+  const leads = state === "active" || evaluationContext.leaders.includes(node.name);
+  const verdict = verdictOf(certificate, evaluationContext);
   return [
     {
       name: node.name,
@@ -97,12 +97,12 @@ function toShown({ node, listener, health, state }: SeenNode, judging: Judging):
       chain_ends_first: certificate.chainNotAfter < certificate.notAfter,
       names: [...certificate.names],
       issuer: certificate.issuer,
-      words: `${node.name}${leads ? " (active)" : ""}: ${describeCertificate(certificate, verdict, judging.now)}.`,
+      words: `${node.name}${leads ? " (active)" : ""}: ${describeCertificate(certificate, verdict, evaluationContext.now)}.`,
     },
   ];
 }
 
-function verdictOf(certificate: ListenerCertificate, { now, days }: Judging): Shown["verdict"] {
+function verdictOf(certificate: ListenerCertificate, { now, days }: EvaluationContext): Shown["verdict"] {
   return flawOf(certificate, now) ?? (certificate.chainNotAfter - now < days * DAY_MS ? "ends-soon" : "good");
 }
 

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
-import type { FoundProblem, Judgement } from "../../diagnosis/judge.ts";
+import type { FoundProblem, Evaluation } from "../../diagnosis/evaluate.ts";
 import { PROBLEMS } from "../../diagnosis/problems/index.ts";
 import { problemSentence } from "../../diagnosis/status-view.ts";
 import { defineCheck } from "../action.ts";
@@ -35,11 +35,11 @@ export const clusterClientProblems = defineCheck({
       lack: "this process does not diagnose",
       advice: "run sealwatch status",
     });
-    const judgement = await diagnose(cluster, { signal });
+    const evaluation = await diagnose(cluster, { signal });
     const wanted = asPrefix(typed);
     const found = OF_CLIENTS.flatMap((name) =>
-      [...judgement.problems, ...judgement.consequences].filter(
-        (each) => each.name === name && (isOfUnknownMount(each) || concerns(placeOf(each, judgement), wanted)),
+      [...evaluation.problems, ...evaluation.consequences].filter(
+        (each) => each.name === name && (isOfUnknownMount(each) || concerns(placeOf(each, evaluation), wanted)),
       ),
     );
     const [first] = found;
@@ -52,12 +52,12 @@ export const clusterClientProblems = defineCheck({
       };
       return {
         state: "there" as const,
-        mount: wanted || placeOf(first, judgement),
-        quota: quotaOf(first, judgement),
+        mount: wanted || placeOf(first, evaluation),
+        quota: quotaOf(first, evaluation),
         ...details,
       };
     }
-    const doubt = judgement.unknown.find(({ name, reason }) => OF_CLIENTS.includes(name) && reason !== "not-reported");
+    const doubt = evaluation.unknown.find(({ name, reason }) => OF_CLIENTS.includes(name) && reason !== "not-reported");
     const says =
       doubt === undefined
         ? `sealwatch sees no failing clients${wanted && ` at ${wanted}`}.`
@@ -72,12 +72,12 @@ function isOfUnknownMount({ name, mount }: FoundProblem): boolean {
   return name === "mount-slow" && mount === undefined;
 }
 
-function placeOf({ name, node, mount }: FoundProblem, { clients }: Judgement): string {
+function placeOf({ name, node, mount }: FoundProblem, { clients }: Evaluation): string {
   const canary = name === "canary-failing" ? clients?.canaries.find((each) => each.name === node) : undefined;
   return mount ?? asPrefix(canary?.path ?? "");
 }
 
-function quotaOf({ name }: FoundProblem, { outcomes }: Judgement): string {
+function quotaOf({ name }: FoundProblem, { outcomes }: Evaluation): string {
   return name === "clients-refused" && outcomes !== undefined && "value" in outcomes
     ? (outcomes.value.quotas[0] ?? "")
     : "";

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
 import { isBehind } from "../../diagnosis/firing.ts";
-import type { FoundProblem, Judgement } from "../../diagnosis/judge.ts";
+import type { FoundProblem, Evaluation } from "../../diagnosis/evaluate.ts";
 import { objectionsTo } from "../../diagnosis/objections.ts";
 import { ON_PURPOSE, upgradeSentence } from "../../diagnosis/on-purpose.ts";
 import { REMEDIES } from "../../diagnosis/problem.ts";
@@ -80,16 +80,16 @@ export const clusterProblems = defineCheck({
       advice: "run sealwatch status",
     });
     if (node !== undefined) cluster.node(node);
-    const judgement = await diagnose(cluster, { signal });
+    const evaluation = await diagnose(cluster, { signal });
     return {
-      ...toOutput(judgement, node),
-      ...aboutAlert(judgement, alert.trim()),
-      ...aboutOperations(judgement, node),
+      ...toOutput(evaluation, node),
+      ...aboutAlert(evaluation, alert.trim()),
+      ...aboutOperations(evaluation, node),
     };
   },
 });
 
-function aboutAlert({ problems, consequences, unknown, unchecked = [] }: Judgement, alert: string) {
+function aboutAlert({ problems, consequences, unknown, unchecked = [] }: Evaluation, alert: string) {
   const behind = PROBLEMS.filter(
     (problem) =>
       isBehind(alert, problem) && problem.name !== ON_PURPOSE && unchecked.every(({ name }) => name !== problem.name),
@@ -102,7 +102,7 @@ function aboutAlert({ problems, consequences, unknown, unchecked = [] }: Judgeme
   return { alert_is: isIn(unknown) ? "unknown" : "not-there", alert_beyond: !isRefutable } as const;
 }
 
-function aboutOperations({ problems, operations, at }: Judgement, node: string | undefined) {
+function aboutOperations({ problems, operations, at }: Evaluation, node: string | undefined) {
   const seals = problems.filter(
     (found) => found.name === ON_PURPOSE && (node === undefined || (found.node ?? node) === node),
   );
@@ -112,8 +112,8 @@ function aboutOperations({ problems, operations, at }: Judgement, node: string |
   };
 }
 
-function toOutput(judgement: Judgement, node: string | undefined) {
-  const { problems: all, consequences, unknown, unchecked = [] } = judgement;
+function toOutput(evaluation: Evaluation, node: string | undefined) {
+  const { problems: all, consequences, unknown, unchecked = [] } = evaluation;
   const every = [...all, ...consequences];
   // A problem without an alert, such as an old version, may last for months. No run should wait for it to end.
   const found = all.filter(({ alert }) => alert !== undefined);
@@ -131,9 +131,9 @@ function toOutput(judgement: Judgement, node: string | undefined) {
     worst_names: [...new Set((critical.length > 0 ? critical : found).map(({ name }) => name))],
     says: found.map(problemSentence).join("\n"),
     helps: [...new Set(found.map(({ helps }) => helps))].join("\n"),
-    forbidden: describeForbiddenRemedies(onThisStorage(judgement, every)),
+    forbidden: describeForbiddenRemedies(onThisStorage(evaluation, every)),
     forbids: Object.fromEntries(
-      REMEDIES.map((remedy) => [keyOf(remedy), inSentences(objectionsTo(judgement, remedy, node))]),
+      REMEDIES.map((remedy) => [keyOf(remedy), inSentences(objectionsTo(evaluation, remedy, node))]),
     ),
     is: Object.fromEntries(KEYS.map(({ name, key }) => [key, verdict(name)])),
     nodes: Object.fromEntries(KEYS.map(({ name, key }) => [key, of(name).flatMap(({ node }) => node ?? [])])),

@@ -80,7 +80,7 @@ export const host = defineCheck({
       const load = first && info && hostBetween(first, info);
       return load === undefined ? [] : [{ ...load, name }];
     });
-    return { ...judge(loads.map(toNumbers), nodes), ...unknownOf(loads), words: loads.map(describeLoad) };
+    return { ...evaluateHosts(loads.map(toNumbers), nodes), ...unknownOf(loads), words: loads.map(describeLoad) };
   },
 });
 
@@ -98,7 +98,7 @@ function toNumbers({ name, busyPercent, ioWaitPercent, availableMemoryPercent, f
   };
 }
 
-function judge(numbers: readonly Numbers[], nodes: readonly VaultNode[]) {
+function evaluateHosts(numbers: readonly Numbers[], nodes: readonly VaultNode[]) {
   const namesOf = (wanted: (each: Numbers) => boolean): string[] => numbers.filter(wanted).map(({ name }) => name);
   const full = namesOf(({ disk_percent: disk }) => disk >= LIMITS.disk);
   const memory = namesOf(({ memory_percent: used }) => used >= LIMITS.memory);

@@ -2,7 +2,7 @@ import { z } from "zod";
 import { PERMISSIONS } from "../../lib/kubernetes-role.ts";
 import { defineCheck } from "../action.ts";
 import { ended } from "../sentence.ts";
-import { judgeEviction } from "../shared/kubernetes/budgets.ts";
+import { evaluateEviction } from "../shared/kubernetes/budgets.ts";
 import { KUBERNETES_LIMITS, podNameOf, workloadOf } from "../shared/kubernetes/workload.ts";
 
 export const kubernetesDisruptionBudget = defineCheck({
@@ -25,6 +25,6 @@ export const kubernetesDisruptionBudget = defineCheck({
     const pod = await workload.pod(name, context);
     if (pod === undefined) return { allows: false, names: [], why: `there is no pod ${name}` };
     const budgets = await workload.budgets(pod.labels, context);
-    return { ...judgeEviction(pod, budgets), names: budgets.map((budget) => budget.name) };
+    return { ...evaluateEviction(pod, budgets), names: budgets.map((budget) => budget.name) };
   },
 });

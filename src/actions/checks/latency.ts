@@ -145,7 +145,7 @@ const MIN_LEFT = 10;
 function resultOf(node: string, facts: LatencyFacts, diagnosis: Diagnosis) {
   return {
     node,
-    ...judged(diagnosis),
+    ...diagnosisOutput(diagnosis),
     fast_follower: fastFollower(facts),
     ...workOf(facts),
     ...ownOf(facts),
@@ -168,7 +168,7 @@ const HEADLINES: Readonly<Record<Diagnosis["cause"], string>> = {
   unknown: "Unknown cause",
 };
 
-function judged({ cause, score, reason, causes, local }: Diagnosis) {
+function diagnosisOutput({ cause, score, reason, causes, local }: Diagnosis) {
   const rest = causes.slice(1).map((each) => `${each.cause}: ${each.reason}`);
   return {
     cause,

@@ -69,7 +69,7 @@ export const readAccess = defineCheck({
     const token = finding.is === "valid" ? finding : undefined;
     const life = token?.life;
     return {
-      state: judge(access),
+      state: evaluateAccess(access),
       why: "why" in finding ? finding.why : "",
       ...origin,
       accessor: token?.accessor ?? "",
@@ -81,7 +81,7 @@ export const readAccess = defineCheck({
   },
 });
 
-function judge({ origin, finding }: ReadAccess): (typeof STATES)[number] {
+function evaluateAccess({ origin, finding }: ReadAccess): (typeof STATES)[number] {
   if (finding.is !== "valid") return finding.is;
   const { policies, lacks, life } = finding;
   if (policies.includes("root")) return "root";

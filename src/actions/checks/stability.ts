@@ -62,14 +62,14 @@ export const stability = defineCheck({
     const leader = leads.at(-1)?.name ?? "";
     const responding = last.filter((report) => report.leader !== undefined);
     return {
-      ...judgeLeads(leads),
+      ...evaluateLeadership(leads),
       known: leader !== "",
       leader,
       leads_seconds: leadsSeconds(last, leader),
       most_active: Math.max(...observations.map(({ reports }) => claims(reports).length)),
       answering_names: responding.map(({ node }) => node.name),
       disagreeing_names: responding.filter((report) => namedBy(report, last) !== leader).map(({ node }) => node.name),
-      ...judgeIndexes(responding),
+      ...evaluateIndexes(responding),
       words: last.map((report) => describeReport(report, last)),
     };
   },
@@ -122,7 +122,7 @@ function leadOf(reports: readonly SeenNode[]): Lead {
   return { ...latest, alone: latest.name !== "" && others.length === 0 };
 }
 
-function judgeLeads(leads: readonly Lead[]) {
+function evaluateLeadership(leads: readonly Lead[]) {
   const changes = leads.filter((lead, at) => {
     const before = leads[at - 1];
     return before !== undefined && (before.name !== lead.name || before.since !== lead.since);
@@ -144,7 +144,7 @@ function leadsSeconds(reports: readonly SeenNode[], leader: string): number {
   return Math.max(0, Math.floor(report.health.serverTimeSeconds - Time.parse(since) / 1000));
 }
 
-function judgeIndexes(responding: readonly SeenNode[]) {
+function evaluateIndexes(responding: readonly SeenNode[]) {
   const known = responding.flatMap(({ node, leader: said }) =>
     said?.raftAppliedIndex === undefined ? [] : [{ name: node.name, index: said.raftAppliedIndex }],
   );

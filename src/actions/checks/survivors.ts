@@ -3,7 +3,7 @@ import { DIAGNOSIS_POLICY } from "../../diagnosis/diagnosis.ts";
 import { readMembersOfStandbys } from "../../diagnosis/facts/layout.ts";
 import type { Member } from "../../diagnosis/facts/members.ts";
 import { reachesLeader } from "../../diagnosis/heartbeats.ts";
-import type { Judgement } from "../../diagnosis/judge.ts";
+import type { Evaluation } from "../../diagnosis/evaluate.ts";
 import { hearsLeader } from "../../diagnosis/lead.ts";
 import { objectionsTo } from "../../diagnosis/objections.ts";
 import { objectToPeersJson } from "../../diagnosis/topology.ts";
@@ -60,21 +60,21 @@ export const survivors = defineCheck({
   policy: mergePolicy([...MEMBERS_POLICY, ...DIAGNOSIS_POLICY]),
   read: async (context) => {
     const { cluster, clock, services, signal } = context;
-    const [readings, reports, judgement] = await Promise.all([
+    const [readings, reports, evaluation] = await Promise.all([
       readNodeStates(context),
       askWhoLeads(context),
       services.diagnose?.(cluster, { signal }),
     ]);
     // A node that an earlier recovery left out is no survivor, and must not be brought back.
     const isMember = ({ name }: { readonly name: string }): boolean =>
-      judgement?.topology.nonMembers.includes(name) !== true;
+      evaluation?.topology.nonMembers.includes(name) !== true;
     const states = readings.filter(({ node }) => isMember(node));
     const views = reports.map(({ view }) => view).filter(isMember);
     const [reported] = await Promise.all([
       readMembersOfStandbys(context, views, nodeRead(context)),
-      throwIfNotLost(context, states, judgement),
+      throwIfNotLost(context, states, evaluation),
     ]);
-    const last = reported === undefined ? judgement?.members : undefined;
+    const last = reported === undefined ? evaluation?.members : undefined;
     const members = reported ?? last?.value ?? [];
     const alive = states.filter(({ state }) => state === "unsealed" || state === "sealed").map(({ node }) => node.name);
     const indexes = alive.map((name) => ({
@@ -107,15 +107,15 @@ function listToUnseal({ cluster, services }: ActionContext, readings: readonly N
 async function throwIfNotLost(
   context: ActionContext,
   readings: readonly NodeReading[],
-  judgement: Judgement | undefined,
+  evaluation: Evaluation | undefined,
 ): Promise<void> {
-  const objections = judgement === undefined ? [] : objectionsTo(judgement, "peers.json", undefined);
+  const objections = evaluation === undefined ? [] : objectionsTo(evaluation, "peers.json", undefined);
   const why =
     (objections.length === 0 ? undefined : inSentences(objections)) ??
     describeRefusing(readings) ??
     (await describeLed(context, readings)) ??
-    describeNoAnswer(readings, judgement?.topology.nonMembers ?? []) ??
-    objectToPeersJson(judgement?.topology ?? (await readTopology(context, readings)));
+    describeNoAnswer(readings, evaluation?.topology.nonMembers ?? []) ??
+    objectToPeersJson(evaluation?.topology ?? (await readTopology(context, readings)));
   if (why === undefined) return;
   throw new FailureError({
     reason: "refused",

@@ -63,7 +63,7 @@ export const versions = defineCheck({
       unknown_names: unknown,
       ...span(reported),
       edition_skew: new Set([...reported.map(({ version }) => version.enterprise), ...editionOf(target)]).size > 1,
-      ...judge(target, reported, unknown.length === 0),
+      ...evaluateVersions(target, reported, unknown.length === 0),
       crossed: releases
         .split(" ")
         .filter((release) => isCrossed(release, target, unknown.length === 0 ? reported : [])),
@@ -97,7 +97,7 @@ function editionOf(version: Version | undefined): readonly boolean[] {
   return version === undefined ? [] : [version.enterprise];
 }
 
-function judge(target: Version | undefined, reported: readonly NodeVersion[], complete: boolean) {
+function evaluateVersions(target: Version | undefined, reported: readonly NodeVersion[], complete: boolean) {
   if (target === undefined) return { target_newer: false, target_older: false, target_names: [] };
   const ages = reported.map(({ name, version }) => ({ name, age: compareVersions(target, version) }));
   return {

@@ -60,14 +60,14 @@ export async function probeProof(
   const before = State.safeParse(facts.find(({ name }) => name === "proof")?.value).data;
   const { holds, value, evidence } = await observeProof(context, filled, proof);
   if (holds === null) return { verdict: "unknown", evidence };
-  if (proof.changes) return judgeChange(before, { holds, value, evidence });
+  if (proof.changes) return evaluateChange(before, { holds, value, evidence });
   if (!holds) return { verdict: "not-done", evidence };
   if (isAnswered || before?.holds === false) return { verdict: "done", evidence };
   const doubt = before?.holds === true ? "that was so before the call too" : "it could not be read before the call";
   return { verdict: "unknown", evidence: `${evidence}, but ${doubt}` };
 }
 
-function judgeChange(before: z.infer<typeof State> | undefined, { value, evidence }: Seen): Probe {
+function evaluateChange(before: z.infer<typeof State> | undefined, { value, evidence }: Seen): Probe {
   if (before === undefined || before.holds === null)
     return { verdict: "unknown", evidence: `${evidence}, but it was not read before the call` };
   if (value === before.value) return { verdict: "not-done", evidence: `${evidence}, as before the call` };
@@ -82,10 +82,10 @@ async function observeProof(context: ActionContext, filled: Filled, proof: CallP
     const { reply, said } = await read(context, filled, proof);
     const evidence = `${source} ${said}`;
     if (reply === "unclear") return { holds: null, value: null, evidence };
-    if (proof.lacks !== undefined) return judgeKeys(source, fillPlain(filled, proof.lacks), reply);
+    if (proof.lacks !== undefined) return evaluateKeys(source, fillPlain(filled, proof.lacks), reply);
     if (reply === "nothing") return { holds: proof.gone, value: null, evidence };
     if (proof.json === undefined && proof.pattern === undefined) return { holds: !proof.gone, value: null, evidence };
-    return judgeValue(filled, proof, reply);
+    return evaluateValue(filled, proof, reply);
   } catch (error) {
     if (context.signal.aborted || !(error instanceof FailureError)) throw error;
     return { holds: null, value: null, evidence: error.message };
@@ -93,14 +93,14 @@ async function observeProof(context: ActionContext, filled: Filled, proof: CallP
 }
 
 /** Vault answers 404 for an empty list. */
-function judgeKeys(source: string, key: string, reply: Reply | "nothing"): Seen {
+function evaluateKeys(source: string, key: string, reply: Reply | "nothing"): Seen {
   const keys = reply === "nothing" ? [] : pick({ json: "data.keys" }, reply);
   if (!Array.isArray(keys)) return { holds: null, value: null, evidence: `${source} gives no list as data.keys` };
   const holds = !keys.includes(key);
   return { holds, value: null, evidence: `${source} ${holds ? "does not list" : "lists"} ${JSON.stringify(key)}` };
 }
 
-function judgeValue(filled: Filled, proof: CallProof, reply: Reply): Seen {
+function evaluateValue(filled: Filled, proof: CallProof, reply: Reply): Seen {
   const [source, subject] = [sourceText(filled, proof), subjectOf(proof)];
   const value = shownValue(pick(proof, reply));
   const isCompared = proof.changes || proof.equals !== undefined;

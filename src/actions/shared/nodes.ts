@@ -1,5 +1,5 @@
 import { withoutRole, type NodeState } from "../../diagnosis/node-state.ts";
-import { judgeKin, viewNode, maskForeignNodes, type NodeView } from "../../diagnosis/observation.ts";
+import { createMembershipResolver, viewNode, maskForeignNodes, type NodeView } from "../../diagnosis/observation.ts";
 import { askNode, type NodeProbe, type Question } from "../../diagnosis/probe-nodes.ts";
 import { FailureError, type Obstacle } from "../../lib/failure.ts";
 import { leaderNamed, waysToLeader } from "../../lib/leadership.ts";
@@ -19,7 +19,7 @@ export type SeenNode = NodeProbe & { readonly view: NodeView };
 async function observeNodes(context: ActionContext, only: readonly Question[]): Promise<readonly SeenNode[]> {
   const { cluster } = context;
   const probes = await Promise.all(cluster.nodes.map(async (node) => await ask(context, node, only)));
-  const kinOf = judgeKin(cluster, probes);
+  const kinOf = createMembershipResolver(cluster, probes);
   return probes.map((probe) => ({ ...probe, view: viewNode(probe, kinOf(probe)) }));
 }
 

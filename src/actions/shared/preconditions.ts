@@ -90,7 +90,7 @@ export async function readPermittedPrecondition(
   if (calls.length === 0) return permittedFact(true, "not needed", "Vault is not called: no token is needed");
   if (operator.kind === "none") return permittedFact(false, "none", operator.describe(action));
   if (active === undefined) return permittedFact(false, "no leader", NO_LEADER_FOR_TOKEN);
-  if (operator.kind === "static") return await judgeConfigured(context, active, calls);
+  if (operator.kind === "static") return await evaluateConfigured(context, active, calls);
   return permittedFact(true, "minted at approval", operator.describe(action));
 }
 
@@ -120,7 +120,7 @@ const UNCHECKED =
   "could not check whether the token for actions may do it, because it may not ask; add this line from Vault's default policy to its policy: " +
   renderPolicyRule(PERMITTED_POLICY);
 
-async function judgeConfigured(
+async function evaluateConfigured(
   context: ActionContext,
   active: VaultNode,
   calls: readonly PolicyRule[],
@@ -160,8 +160,8 @@ async function findObjections(
   remedy: Remedy,
   node?: string,
 ): Promise<readonly Objection[]> {
-  const judgement = await services.diagnose?.(cluster, { signal });
-  return judgement === undefined ? [] : objectionsTo(judgement, remedy, node);
+  const evaluation = await services.diagnose?.(cluster, { signal });
+  return evaluation === undefined ? [] : objectionsTo(evaluation, remedy, node);
 }
 
 /**

@@ -12,7 +12,7 @@ export type Read = <T>(endpoint: Endpoint<T>) => Promise<T>;
 
 type Reading<T> = { readonly value: T } | { readonly failure: Failure };
 type Names = readonly string[];
-type Judgement = Omit<Comparison, "subject">;
+type ComparisonOutcome = Omit<Comparison, "subject">;
 
 export type Inventory = {
   readonly mounts: Reading<Names>;
@@ -56,32 +56,32 @@ export function compareInventories(
 ): readonly Comparison[] {
   const compareDevices = (ofCopy: Names, ofSource: Names) => compareAuditDevices(ofCopy, ofSource, declared);
   return [
-    { subject: "mounts", ...judge(copy.mounts, source.mounts, compareNames) },
-    { subject: "auth methods", ...judge(copy.authMethods, source.authMethods, compareNames) },
-    { subject: "audit devices", ...judge(copy.auditDevices, source.auditDevices, compareDevices) },
-    { subject: "policies", ...judge(copy.policies, source.policies, compareNames) },
-    { subject: "entities", ...judge(copy.entities, source.entities, compareCounts) },
+    { subject: "mounts", ...compareReadings(copy.mounts, source.mounts, compareNames) },
+    { subject: "auth methods", ...compareReadings(copy.authMethods, source.authMethods, compareNames) },
+    { subject: "audit devices", ...compareReadings(copy.auditDevices, source.auditDevices, compareDevices) },
+    { subject: "policies", ...compareReadings(copy.policies, source.policies, compareNames) },
+    { subject: "entities", ...compareReadings(copy.entities, source.entities, compareCounts) },
   ];
 }
 
-function judge<T extends Names | number>(
+function compareReadings<T extends Names | number>(
   copy: Reading<T>,
   source: Reading<T>,
-  compare: (copy: T, source: T) => Judgement,
-): Judgement {
+  compare: (copy: T, source: T) => ComparisonOutcome,
+): ComparisonOutcome {
   if ("failure" in copy) return { verdict: "unknown", text: copy.failure.message };
   if ("value" in source) return compare(copy.value, source.value);
   const count = typeof copy.value === "number" ? copy.value : copy.value.length;
   return { verdict: "unknown", text: `${count} in the copy; ${source.failure.message}` };
 }
 
-function compareCounts(copy: number, source: number): Judgement {
+function compareCounts(copy: number, source: number): ComparisonOutcome {
   return copy === source
     ? { verdict: "same", text: `${copy} in both` }
     : { verdict: "differs", text: `${copy} in the copy, ${source} in the source` };
 }
 
-function compareNames(copy: Names, source: Names): Judgement {
+function compareNames(copy: Names, source: Names): ComparisonOutcome {
   const [onlyInSource, onlyInCopy] = [without(source, copy), without(copy, source)];
   if (onlyInSource.length + onlyInCopy.length === 0) return { verdict: "same", text: `${copy.length} in both` };
   const parts = [
@@ -92,7 +92,7 @@ function compareNames(copy: Names, source: Names): Judgement {
   return { verdict: "differs", text: parts.join("; ") };
 }
 
-function compareAuditDevices(copy: Names, source: Names, declared: Reading<Names>): Judgement {
+function compareAuditDevices(copy: Names, source: Names, declared: Reading<Names>): ComparisonOutcome {
   if ("failure" in declared) {
     const all = compareNames(copy, source);
     if (without(source, copy).length === 0) return all;

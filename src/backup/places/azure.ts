@@ -2,7 +2,14 @@ import { createHash, randomUUID } from "node:crypto";
 import { Readable } from "node:stream";
 import type { BlobItem, BlockBlobClient, ContainerClient, IHttpClient } from "@azure/storage-blob";
 import { createAzureLogin, type AzureLogin, type AzureLoginOptions } from "../../cloud/azure-login.ts";
-import { cloudFailure, findCause, Judged, NAME_TAKEN, Refusal, WRONG_SERVER } from "../../cloud/cloud-failure.ts";
+import {
+  cloudFailure,
+  findCause,
+  ExplainedError,
+  NAME_TAKEN,
+  Refusal,
+  WRONG_SERVER,
+} from "../../cloud/cloud-failure.ts";
 import { CLOUD_LIMITS, createTransport, type CloudLimits, type Send } from "../../cloud/cloud-transport.ts";
 import type { FailureError } from "../../lib/failure.ts";
 import type { BackupObject } from "../listing.ts";
@@ -84,7 +91,7 @@ function carrier(send: Send, signal: AbortSignal, onDownload?: OnDownload): IHtt
       });
       if (!("x-ms-request-id" in headers)) {
         stream?.destroy();
-        throw new Judged("invalid-answer", "the answer is not one of Blob Storage", WRONG_SERVER);
+        throw new ExplainedError("invalid-answer", "the answer is not one of Blob Storage", WRONG_SERVER);
       }
       // The SDK exports no constructor for its headers.
       const answered = request.headers.clone();
@@ -108,7 +115,7 @@ async function* list(call: Call) {
         if (containerName) return { objects: segment.blobItems.flatMap(toObject), next: continuationToken };
         break;
       }
-      throw new Judged("invalid-answer", "the answer is not a listing", WRONG_SERVER);
+      throw new ExplainedError("invalid-answer", "the answer is not a listing", WRONG_SERVER);
     };
     yield* followPages(readPage, call.limits.pages);
   } catch (error) {
@@ -122,7 +129,7 @@ function toObject({ name, properties, metadata }: BlobItem): readonly BackupObje
   const { contentLength, contentMD5 = [] } = properties;
   const modifiedMs = Number(properties.lastModified);
   if (!name || contentLength === undefined || Number.isNaN(modifiedMs))
-    throw new Judged("invalid-answer", "a blob has no name, time or size", WRONG_SERVER);
+    throw new ExplainedError("invalid-answer", "a blob has no name, time or size", WRONG_SERVER);
   // Not the ETag, which differs between copies.
   const content = contentMD5.length === 0 ? undefined : Buffer.from(contentMD5).toString("base64");
   return [{ name, modifiedMs, sizeBytes: contentLength, content }];
@@ -152,7 +159,7 @@ async function write(call: Call, key: string, content: AsyncIterable<Uint8Array>
   };
   const blob = (await call.open().catch(fail)).container.getBlockBlobClient(key);
   // Only spares a long upload. The commit's condition is what protects a blob.
-  if ((await findBlob(blob).catch(fail)) !== undefined) fail(new Judged(...NAME_TAKEN));
+  if ((await findBlob(blob).catch(fail)) !== undefined) fail(new ExplainedError(...NAME_TAKEN));
   const blocks = createBlocks();
   const hash = createHash("md5");
   for await (const { bytes } of partsOf(content, call.limits.partBytes)) {

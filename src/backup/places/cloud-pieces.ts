@@ -1,4 +1,4 @@
-import { Judged, WRONG_SERVER } from "../../cloud/cloud-failure.ts";
+import { ExplainedError, WRONG_SERVER } from "../../cloud/cloud-failure.ts";
 import type { BackupObject } from "../listing.ts";
 
 export type Page = { readonly objects: readonly BackupObject[]; readonly next: string | undefined };
@@ -13,9 +13,10 @@ export async function* followPages(
     const { objects, next } = await readPage(token);
     yield objects;
     if (next === undefined || next === "") return;
-    if (next === token) throw new Judged("invalid-answer", "the listing names the same page again", WRONG_SERVER);
+    if (next === token)
+      throw new ExplainedError("invalid-answer", "the listing names the same page again", WRONG_SERVER);
     if (count === maxPages)
-      throw new Judged("too-large", `it has more than ${maxPages} pages of objects`, "narrow the prefix");
+      throw new ExplainedError("too-large", `it has more than ${maxPages} pages of objects`, "narrow the prefix");
     token = next;
   }
 }

@@ -1,4 +1,4 @@
-import { findCause, Judged, Refusal, WRONG_SERVER } from "../../cloud/cloud-failure.ts";
+import { findCause, ExplainedError, Refusal, WRONG_SERVER } from "../../cloud/cloud-failure.ts";
 import { RESUME_INCOMPLETE, type CloudAnswer, type Send } from "../../cloud/cloud-transport.ts";
 import type { Part } from "./cloud-pieces.ts";
 
@@ -22,12 +22,12 @@ export async function sendPart({ url, send, signal }: Upload, part: Part, md5?: 
     const answer = await send({ method: "PUT", url, headers, body, signal }).catch(explainLost);
     if (answer.status !== RESUME_INCOMPLETE) {
       if (part.isLast) return answer.text;
-      throw new Judged("invalid-answer", "the server ended the upload before its last part", WRONG_SERVER);
+      throw new ExplainedError("invalid-answer", "the server ended the upload before its last part", WRONG_SERVER);
     }
     const kept = keptBytes(answer);
     if (kept === end && !part.isLast) return "";
     if (kept <= start || kept > end)
-      throw new Judged("invalid-answer", `the server has kept ${kept} of ${end} bytes`, WRONG_SERVER);
+      throw new ExplainedError("invalid-answer", `the server has kept ${kept} of ${end} bytes`, WRONG_SERVER);
     start = kept;
   }
 }
@@ -40,9 +40,10 @@ function keptBytes({ headers }: CloudAnswer): number {
 
 function explainLost(error: unknown): never {
   const { status, serviceCode } = findCause(error, Refusal) ?? {};
-  if (status === 404 || status === 410) throw new Judged("server-error", "the server has lost the upload", "try again");
+  if (status === 404 || status === 410)
+    throw new ExplainedError("server-error", "the server has lost the upload", "try again");
   if (status === 400 && serviceCode === "invalid")
-    throw new Judged(
+    throw new ExplainedError(
       "server-error",
       "the server refuses what arrived, as it does when the checksum differs",
       "try again",

@@ -3,7 +3,7 @@ import { pipeline, type Readable } from "node:stream";
 import { createGunzip } from "node:zlib";
 import type { Bucket, File } from "@google-cloud/storage";
 import { z } from "zod";
-import { cloudFailure, findCause, Judged, Refusal, WRONG_SERVER } from "../../cloud/cloud-failure.ts";
+import { cloudFailure, findCause, ExplainedError, Refusal, WRONG_SERVER } from "../../cloud/cloud-failure.ts";
 import { CLOUD_LIMITS, createTransport } from "../../cloud/cloud-transport.ts";
 import type { CloudAnswer, CloudLimits, Send } from "../../cloud/cloud-transport.ts";
 import { ANY_PROJECT, createGcsLogin, through, type GcsLoginOptions } from "../../cloud/google-login.ts";
@@ -99,7 +99,7 @@ function asStored(stream: Readable, headers: CloudAnswer["headers"]): Readable {
   const [stored, sent] = [headers["x-goog-stored-content-encoding"], headers["content-encoding"]];
   if (!("x-goog-generation" in headers) || (stored === "gzip" && sent !== "gzip")) {
     stream.destroy();
-    throw new Judged("invalid-answer", "the answer is not the object as it is stored", WRONG_SERVER);
+    throw new ExplainedError("invalid-answer", "the answer is not the object as it is stored", WRONG_SERVER);
   }
   return stored === "identity" && sent === "gzip" ? pipeline(stream, createGunzip(), () => {}) : stream;
 }
@@ -213,7 +213,11 @@ async function finish(upload: Upload & { readonly file: File }, part: Part, md5:
     () => "",
     () => "remove that object, and ",
   );
-  throw new Judged("server-error", "the server made an object of other bytes than were sent", `${left}try again`);
+  throw new ExplainedError(
+    "server-error",
+    "the server made an object of other bytes than were sent",
+    `${left}try again`,
+  );
 }
 
 /** Google copies for up to half a minute before it answers. */
@@ -248,7 +252,7 @@ async function whatIsMissing(call: Call, error: unknown): Promise<unknown> {
     return error;
   } catch (listing) {
     const status = findCause(listing, Refusal)?.status;
-    if (status === 404) return new Judged(...NO_SUCH_BUCKET);
+    if (status === 404) return new ExplainedError(...NO_SUCH_BUCKET);
     return status === 403 ? error : listing;
   }
 }

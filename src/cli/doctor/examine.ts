@@ -7,7 +7,7 @@ import { verifyUntil } from "../../backup/verifier.ts";
 import type { Backup } from "../../config/sections/backup/backup.ts";
 import type { ClusterConfig } from "../../config/sections/cluster.ts";
 import type { StoreConfig } from "../../config/sections/store.ts";
-import type { Judgement } from "../../diagnosis/judge.ts";
+import type { Evaluation } from "../../diagnosis/evaluate.ts";
 import { isLed, viewOf } from "../../diagnosis/lead.ts";
 import { isUnsealed } from "../../diagnosis/node-state.ts";
 import { maskForeignNodes } from "../../diagnosis/observation.ts";
@@ -63,7 +63,7 @@ export type ClusterExam = {
   readonly at: Timestamp;
   readonly product: Product;
   /** The same diagnosis that `status`, Slack and the alerts use. */
-  readonly judgement: Judgement;
+  readonly evaluation: Evaluation;
   readonly nodes: readonly NodeExam[];
   /** Only a node that is known to belong to this cluster. */
   readonly active: Outcome<VaultNode>;
@@ -152,9 +152,9 @@ export async function examineCluster(options: ExaminationOptions): Promise<Omit<
     observations.map(({ probe }) => probe),
   );
   // Not beside the probes: on a slow storage or a busy machine, they would make its requests time out.
-  const judgement = await diagnoseAfter(probes, options);
-  const claimed = "failure" in first && isLed(judgement.lead) ? await outcome(cluster.activeNode(limits)) : first;
-  const active = ifOurs(claimed, probes, judgement);
+  const evaluation = await diagnoseAfter(probes, options);
+  const claimed = "failure" in first && isLed(evaluation.lead) ? await outcome(cluster.activeNode(limits)) : first;
+  const active = ifOurs(claimed, probes, evaluation);
   const isSecondary = probes.some(({ health }) => isDrSecondary(health));
   const leader = isSecondary ? undefined : valueOf(active);
   // The requests below carry the token, so they MUST NOT go to nodes of another cluster. The active node comes first,
@@ -168,7 +168,7 @@ export async function examineCluster(options: ExaminationOptions): Promise<Omit<
     }),
   );
   const operator = leader === undefined ? undefined : await tryOperator(options, limits);
-  const found = { product, judgement, nodes, active, isDrSecondary: isSecondary, token, operator };
+  const found = { product, evaluation, nodes, active, isDrSecondary: isSecondary, token, operator };
   return { config, at: clock.now(), collectors, wantsStandbyMetrics, ...found };
 }
 
@@ -214,17 +214,17 @@ async function observeNode(
 async function diagnoseAfter(
   probes: readonly NodeProbe[],
   { cluster, diagnose }: ExaminationOptions,
-): Promise<Judgement> {
+): Promise<Evaluation> {
   const { signal } = new AbortController();
-  const judgement = await diagnose(cluster, { signal });
+  const evaluation = await diagnose(cluster, { signal });
   const isSudden =
     probes.every(({ refusals }) => refusals.length === 0) &&
-    judgement.nodes.every(({ contact }) => contact === "silent");
-  return isSudden ? await diagnose(cluster, { signal }) : judgement;
+    evaluation.nodes.every(({ contact }) => contact === "silent");
+  return isSudden ? await diagnose(cluster, { signal }) : evaluation;
 }
 
 /** Compares names, because behind a load balancer the active node is a new object at every search. */
-function ifOurs(active: Outcome<VaultNode>, probes: readonly NodeProbe[], { nodes }: Judgement): Outcome<VaultNode> {
+function ifOurs(active: Outcome<VaultNode>, probes: readonly NodeProbe[], { nodes }: Evaluation): Outcome<VaultNode> {
   if ("failure" in active) return active;
   const { name } = active.value;
   const failure = probes.find(({ node }) => node.name === name)?.failure;
@@ -285,7 +285,7 @@ export async function examineBackups(
     if (verifier === undefined) return listing;
     await verifyUntil(verifier, listing, signal);
     verifier.stop();
-    return verifier.judge(listing);
+    return verifier.evaluate(listing);
   };
   const drills = outcome(untilAborted(peekLastDrills(entry, store, env), signal, "cannot read the restore drills"));
   return await Promise.all(

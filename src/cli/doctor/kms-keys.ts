@@ -5,18 +5,21 @@ import { ok, warning, type Verdict } from "../verdict.ts";
 import type { ClusterExam } from "./examine.ts";
 import { reportProblems } from "./rule.ts";
 
-/** The diagnosis judges the keys. This adds whether sealwatch can read and try them from this machine. */
-export function judgeKmsKeys(exam: Pick<ClusterExam, "judgement">, reports: readonly KeyReport[]): readonly Verdict[] {
+/** The diagnosis evaluates the keys. This adds whether sealwatch can read and try them from this machine. */
+export function evaluateKmsKeys(
+  exam: Pick<ClusterExam, "evaluation">,
+  reports: readonly KeyReport[],
+): readonly Verdict[] {
   const others = reports.filter((report) => report.condition === "enabled" || isUnread(report));
   const found = reportProblems(exam, "kms-keys").map((verdict) => ({
     ...verdict,
     seen: `${verdict.seen} ${OWN_VIEW}`,
   }));
-  return [...found, ...others.map(judgeAccess)];
+  return [...found, ...others.map(evaluateAccess)];
 }
 
 /** Only a warning, because the server and the nodes may have other logins. */
-function judgeAccess({ condition, says, hasFailure }: KeyReport): Verdict {
+function evaluateAccess({ condition, says, hasFailure }: KeyReport): Verdict {
   const seen = `${says} ${OWN_VIEW}`;
   if (hasFailure)
     return warning(seen, "if `sealwatch serve` runs on another machine or with another identity, run doctor there");

@@ -7,7 +7,7 @@ import { policySources } from "../subcommands/policy.ts";
 import { ok, problem, splitAdvice, warning, type Verdict } from "../verdict.ts";
 
 /** Finds out by day what would keep a runbook from acting at night. Changes nothing. */
-export async function judgeKubernetes(
+export async function checkKubernetes(
   workload: Workload | undefined,
   nodes: readonly string[],
   inUse: Pick<Settings, "runbooks" | "config">,
@@ -22,7 +22,11 @@ export async function judgeKubernetes(
       Promise.all(grants.map(async (grant) => await workload.may(grant, options))),
     ]);
     const missing = grants.filter((_, index) => answers[index] !== true);
-    const verdicts = [...missing.map(judgeMissing), ...judgeNames(workload, set, nodes), ...judgeSet(workload, set)];
+    const verdicts = [
+      ...missing.map(evaluateMissingGrant),
+      ...evaluateNames(workload, set, nodes),
+      ...evaluateStatefulSet(workload, set),
+    ];
     if (verdicts.length > 0) return verdicts;
     return [ok(`the StatefulSet ${set.name} is there, and the Role permits all that the runbooks in use need`)];
   } catch (error) {
@@ -31,18 +35,21 @@ export async function judgeKubernetes(
 }
 
 /** Without the ClusterRole, runbooks only say less. */
-function judgeMissing(grant: Grant): Verdict {
+function evaluateMissingGrant(grant: Grant): Verdict {
   const level = grant.namespace === undefined ? warning : problem;
   return level(`sealwatch lacks ${describeGrant(grant)}`, "apply what `sealwatch policy kubernetes` prints");
 }
 
-function judgeNames({ settings }: Workload, { name }: StatefulSet, nodes: readonly string[]): readonly Verdict[] {
+function evaluateNames({ settings }: Workload, { name }: StatefulSet, nodes: readonly string[]): readonly Verdict[] {
   return nodes
     .filter((node) => (settings.pods.get(node) ?? node).replace(/-\d+$/u, "") !== name)
     .map((node) => problem(`its pod is none of the StatefulSet ${name}`, "name it in clusters[].nodes[].pod", node));
 }
 
-function judgeSet({ settings: { dataVolume, selfHealing, readOnly } }: Workload, set: StatefulSet): readonly Verdict[] {
+function evaluateStatefulSet(
+  { settings: { dataVolume, selfHealing, readOnly } }: Workload,
+  set: StatefulSet,
+): readonly Verdict[] {
   const { name, image, claimTemplates, managers } = set;
   const verdicts = [
     image === "" && problem(`${name} has no container of the configured name`, "correct kubernetes.container"),

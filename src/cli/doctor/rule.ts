@@ -1,4 +1,4 @@
-import type { FoundProblem } from "../../diagnosis/judge.ts";
+import type { FoundProblem } from "../../diagnosis/evaluate.ts";
 import { ON_PURPOSE } from "../../diagnosis/on-purpose.ts";
 import type { DoctorRule } from "../../diagnosis/problem-traits.ts";
 import { PROBLEMS } from "../../diagnosis/problems/index.ts";
@@ -7,17 +7,17 @@ import { problemAdvice, problemSentence } from "../../diagnosis/status-view.ts";
 import { problem, splitAdvice, warning, type Verdict } from "../verdict.ts";
 import { failureOf, type ClusterExam } from "./examine.ts";
 
-/** Judges one aspect of an examination. It makes no requests. */
+/** Evaluates one aspect of an examination. It makes no requests. */
 export type Rule = {
   /** Appears in the report and in the JSON output: never rename it. */
   readonly name: string;
-  readonly judge: (exam: ClusterExam) => readonly Verdict[];
+  readonly evaluate: (exam: ClusterExam) => readonly Verdict[];
 };
 
 /** For what needs the active node. Only the diagnosis says that there is none. */
-export function notTried(what: string, { active, judgement }: Pick<ClusterExam, "active" | "judgement">): Verdict {
+export function notTried(what: string, { active, evaluation }: Pick<ClusterExam, "active" | "evaluation">): Verdict {
   const failure = failureOf(active);
-  if (judgement.lead.by === "nobody")
+  if (evaluation.lead.by === "nobody")
     return warning(`${what} was not tried: no node is active`, "see the rule `leader`");
   const why =
     failure === undefined || failure.reason === "no-leader"
@@ -31,7 +31,7 @@ export function notTried(what: string, { active, judgement }: Pick<ClusterExam, 
  * every affected node has a line.
  */
 export function reportProblems(
-  { judgement: { problems, consequences } }: Pick<ClusterExam, "judgement">,
+  { evaluation: { problems, consequences } }: Pick<ClusterExam, "evaluation">,
   rule: DoctorRule | "problems",
 ): readonly Verdict[] {
   const isWanted = ({ traits }: FoundProblem): boolean => (traits?.doctorRule ?? "problems") === rule;

@@ -15,15 +15,15 @@ import { notTried } from "./rule.ts";
 const CALL_MS = 3000;
 
 /** For each destination with `take`, asks the active node whether its login may take a snapshot. Takes none. */
-export async function judgeSnapshotLogins(
-  { config, active, judgement }: Pick<ClusterExam, "config" | "active" | "judgement">,
+export async function checkSnapshotLogins(
+  { config, active, evaluation }: Pick<ClusterExam, "config" | "active" | "evaluation">,
   cluster: VaultCluster,
   env: Env,
 ): Promise<readonly Verdict[]> {
   const node = valueOf(active)?.name;
   const { path } = raftSnapshot;
-  const judge = async (name: string, take: Take): Promise<Verdict> => {
-    if (node === undefined) return notTried(`${name}: its login`, { active, judgement });
+  const checkLogin = async (name: string, take: Take): Promise<Verdict> => {
+    if (node === undefined) return notTried(`${name}: its login`, { active, evaluation });
     try {
       const { [path]: held = [] } = await withSnapshotLogin(
         { config, login: take, cluster: () => cluster, env, logger: silentLogger },
@@ -41,7 +41,9 @@ export async function judgeSnapshotLogins(
       return problem(`${name}: cannot check ${loginOf(take)}: ${seen}`, fix);
     }
   };
-  return await Promise.all(config.backups.flatMap(({ name, take }) => (take === undefined ? [] : [judge(name, take)])));
+  return await Promise.all(
+    config.backups.flatMap(({ name, take }) => (take === undefined ? [] : [checkLogin(name, take)])),
+  );
 }
 
 function loginOf({ token, auth }: Take): string {

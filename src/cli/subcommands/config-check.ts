@@ -21,10 +21,10 @@ export async function configCheck(
   file: string,
   { env, json }: { readonly env: Env; readonly json: boolean },
 ): Promise<number> {
-  const loading = await loadConfig({ file, env, alsoJudge });
+  const loading = await loadConfig({ file, env, validateFurther: runExtraChecks });
   const usable = loading.ok ? { config: loading.config } : loading.rest;
-  const web = await judgeWebConfig(usable?.config.exporter.webConfigFile);
-  const { findings: broken, notes } = await judgeRunbooks(usable);
+  const web = await checkWebConfig(usable?.config.exporter.webConfigFile);
+  const { findings: broken, notes } = await checkRunbooks(usable);
   const findings = [...allFindings(loading), ...web.findings, ...broken];
   reportFindings(io, findings, json);
   if (!json) for (const note of [...notes, ...(await nextStarts(usable?.config))]) io.out(note);
@@ -33,7 +33,7 @@ export async function configCheck(
   return EXIT.fine;
 }
 
-async function judgeWebConfig(
+async function checkWebConfig(
   file: string | undefined,
 ): Promise<{ readonly ok: boolean; readonly findings: readonly Finding[] }> {
   if (file === undefined) return { ok: true, findings: [] };
@@ -41,7 +41,7 @@ async function judgeWebConfig(
   return web.ok ? { ok: true, findings: web.value.warnings } : web;
 }
 
-async function judgeRunbooks(
+async function checkRunbooks(
   usable: (Configured & { readonly config: Config }) | undefined,
 ): Promise<{ readonly findings: readonly Finding[]; readonly notes: readonly string[] }> {
   if (usable === undefined) return { findings: [], notes: [] };
@@ -71,22 +71,22 @@ function replacements({ runbooks, broken }: LoadedCatalog): readonly string[] {
   ];
 }
 
-async function alsoJudge(config: Config): Promise<readonly ConfigProblem[]> {
-  return [...(await judgeStore(config)), ...(await judgeSchedules(config)), ...(await judgeGates(config))];
+async function runExtraChecks(config: Config): Promise<readonly ConfigProblem[]> {
+  return [...(await checkStore(config)), ...(await checkSchedules(config)), ...(await checkGates(config))];
 }
 
-async function judgeGates(config: Config): Promise<readonly ConfigProblem[]> {
+async function checkGates(config: Config): Promise<readonly ConfigProblem[]> {
   if (config.access.people.length === 0) return [];
   const { runbooks } = await loadRunbooks({ config });
   const place = { path: ["access", "people"], rule: "too-few-approvers", severity: "warning" } as const;
   return impassableGates(config, runbooks.values()).map((message) => ({ ...place, message }));
 }
 
-async function judgeSchedules(config: Config): Promise<readonly ConfigProblem[]> {
+async function checkSchedules(config: Config): Promise<readonly ConfigProblem[]> {
   if (config.schedule.length === 0) return [];
-  const { judgeSchedule } = await import("../../app/schedules.ts");
+  const { validateSchedule } = await import("../../app/schedules.ts");
   const problems = config.schedule.map(async (schedule, index): Promise<readonly ConfigProblem[]> => {
-    const wrong = judgeSchedule(schedule, config, await loadRunbook({ config }, schedule.runbook));
+    const wrong = validateSchedule(schedule, config, await loadRunbook({ config }, schedule.runbook));
     if (wrong === undefined) return [];
     return [
       { path: ["schedule", index, wrong.key], rule: "wrong-schedule", severity: "error", message: wrong.message },
@@ -101,7 +101,7 @@ async function nextStarts(config: Config | undefined): Promise<readonly string[]
 }
 
 /** A missing permission is only a warning, because the server may run as another user. */
-async function judgeStore({ store }: Config): Promise<readonly ConfigProblem[]> {
+async function checkStore({ store }: Config): Promise<readonly ConfigProblem[]> {
   const found = store.postgres === undefined ? await probeStoreFile(store) : undefined;
   if (found === undefined || !("why" in found)) return [];
   const severity = found.state === "denied" ? "warning" : "error";

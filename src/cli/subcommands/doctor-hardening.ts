@@ -6,7 +6,7 @@ import { systemClock } from "../../app/system.ts";
 import type { ClusterConfig } from "../../config/sections/cluster.ts";
 import { hardeningLimits } from "../../config/sections/exporter.ts";
 import { foundIn } from "../../diagnosis/facts/backups.ts";
-import { judgeHardening, kindOfDestination, type JudgedPoint } from "../../diagnosis/hardening/checklist.ts";
+import { evaluateHardening, kindOfDestination, type EvaluatedPoint } from "../../diagnosis/hardening/checklist.ts";
 import { POINT_STATES, type Destination, type PointState, type Step } from "../../diagnosis/hardening/point.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { silentLogger, type LogFacts } from "../../lib/logger.ts";
@@ -23,7 +23,7 @@ type HardeningFlags = {
 };
 
 /** A row of `sealwatch doctor --hardening --json`. Scripts read it: keys may be added, but never renamed or removed. */
-export type HardeningRow = JudgedPoint & { readonly cluster: string };
+export type HardeningRow = EvaluatedPoint & { readonly cluster: string };
 
 /** Exit code 1 if a point is bad. An unknown point is like a warning of `doctor`, and leaves it at 0. */
 export async function doctorHardening(cli: Cli, settings: ConfigSettings, flags: HardeningFlags): Promise<number> {
@@ -46,11 +46,11 @@ export async function doctorHardening(cli: Cli, settings: ConfigSettings, flags:
   try {
     await recalled;
     await clusters.discover();
-    const judged = wanted.map(async (config) => {
+    const evaluated = wanted.map(async (config) => {
       const cluster = clusters.byName.get(config.name);
-      return cluster === undefined ? [] : await judgeCluster(cli, settings, { config, cluster });
+      return cluster === undefined ? [] : await checkCluster(cli, settings, { config, cluster });
     });
-    const rows = (await Promise.all(judged)).flat();
+    const rows = (await Promise.all(evaluated)).flat();
     if (flags.json) io.out(JSON.stringify(rows, undefined, 2));
     else for (const line of render(rows)) io.out(line);
     const isLeftOut = flags.cluster === undefined && leftOutClusters(settings).length > 0;
@@ -74,7 +74,7 @@ function whyRefused(
 /** A shorter walk is not announced. */
 const LONG_WALK_MS = 3000;
 
-async function judgeCluster(
+async function checkCluster(
   { io, env, signal }: Cli,
   { config: { exporter, store } }: ConfigSettings,
   examined: { readonly config: ClusterConfig; readonly cluster: VaultCluster },
@@ -90,7 +90,7 @@ async function judgeCluster(
     examineBackups(examined, store, env),
   ]);
   const evidence = { ...reading, destinations: backups.map(destinationOf), now: systemClock.now() };
-  return judgeHardening(evidence).map((judged) => ({ cluster: config.name, ...judged }));
+  return evaluateHardening(evidence).map((evaluated) => ({ cluster: config.name, ...evaluated }));
 }
 
 function destinationOf({ config, listing, lastDrill }: BackupExam): Destination {

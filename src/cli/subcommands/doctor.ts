@@ -15,12 +15,12 @@ import type { LeftOut } from "../../lib/finding.ts";
 import { silentLogger, type LogFacts } from "../../lib/logger.ts";
 import type { BrokenRunbook } from "../../runbook/broken-runbook.ts";
 import { whyNoCluster } from "../choose-cluster.ts";
-import { judgeChain } from "../doctor/chain/judge-chain.ts";
+import { checkAlertChain } from "../doctor/chain/check-chain.ts";
 import { examineBackups, examineCluster, type ExaminationOptions } from "../doctor/examine.ts";
-import { judgeKmsKeys } from "../doctor/kms-keys.ts";
-import { judgeKubernetes } from "../doctor/kubernetes.ts";
+import { evaluateKmsKeys } from "../doctor/kms-keys.ts";
+import { checkKubernetes } from "../doctor/kubernetes.ts";
 import { rules } from "../doctor/rules/index.ts";
-import { judgeSnapshotLogins } from "../doctor/snapshot-login.ts";
+import { checkSnapshotLogins } from "../doctor/snapshot-login.ts";
 import { EXIT, type Io } from "../io.ts";
 import type { Env } from "../settings.ts";
 import { ok, problem, totalLine, verdictLines, warning, type Level, type Verdict } from "../verdict.ts";
@@ -58,21 +58,21 @@ export async function doctor(io: Io, settings: Settings, options: DoctorOptions)
     logger: { ...silentLogger, warn: printLog, error: printLog },
   });
   try {
-    const chain = judgeChain(settings.config, {
+    const chain = checkAlertChain(settings.config, {
       env,
       clusters: wanted.map(({ name }) => name),
       testAlert: signal && { signal, report: io.err },
     });
     await clusters.discover();
-    const judge = async (config: ClusterConfig): Promise<readonly ReportRow[]> => {
+    const check = async (config: ClusterConfig): Promise<readonly ReportRow[]> => {
       const opened = clusters.byName.get(config.name);
       return opened === undefined
         ? []
-        : await judgeCluster(io, settings, { config, cluster: opened, diagnose: poll, keys: keysOf(config.name) }, env);
+        : await checkCluster(io, settings, { config, cluster: opened, diagnose: poll, keys: keysOf(config.name) }, env);
     };
     const rows = [
-      ...(await Promise.all(wanted.map(judge))).flat(),
-      ...(await judgeProgram(settings, env)),
+      ...(await Promise.all(wanted.map(check))).flat(),
+      ...(await checkSealwatch(settings, env)),
       ...(await chain).map((verdict) => toRow(null, verdict.rule, verdict)),
     ];
     if (json) io.out(JSON.stringify(rows, undefined, 2));
@@ -83,7 +83,7 @@ export async function doctor(io: Io, settings: Settings, options: DoctorOptions)
   }
 }
 
-async function judgeCluster(
+async function checkCluster(
   io: Io,
   settings: Settings,
   {
@@ -95,7 +95,7 @@ async function judgeCluster(
   const { name: cluster } = examined.config;
   const backups = examineBackups(examined, settings.config.store, env);
   const names = examined.cluster.nodes.map(({ name }) => name);
-  const kubernetes = judgeKubernetes(createWorkloads(settings.config, env)(cluster), names, settings);
+  const kubernetes = checkKubernetes(createWorkloads(settings.config, env)(cluster), names, settings);
   const nodes = await examineCluster({
     ...examined,
     collectors: createCollectors({ backups: [], enabled: [...usedCollectors(settings.config)] }),
@@ -106,11 +106,11 @@ async function judgeCluster(
     onSlow: (node) => io.err(`${cluster}: ${node} has not answered yet`),
   });
   const exam = { ...nodes, backups: await backups, isImplicit: settings.config.isImplicit };
-  const logins = await judgeSnapshotLogins(exam, examined.cluster, env);
+  const logins = await checkSnapshotLogins(exam, examined.cluster, env);
   return [
-    ...rules.flatMap(({ name, judge }) => judge(exam).map((verdict) => toRow(cluster, name, verdict))),
+    ...rules.flatMap(({ name, evaluate }) => evaluate(exam).map((verdict) => toRow(cluster, name, verdict))),
     ...logins.map((verdict) => toRow(cluster, "snapshots", verdict)),
-    ...judgeKmsKeys(exam, await keys).map((verdict) => toRow(cluster, "kms-keys", verdict)),
+    ...evaluateKmsKeys(exam, await keys).map((verdict) => toRow(cluster, "kms-keys", verdict)),
     ...(await kubernetes).map((verdict) => toRow(cluster, "kubernetes", verdict)),
   ];
 }
@@ -122,54 +122,54 @@ function wantsStandbyMetrics({ passthrough, modules }: Settings["config"]["expor
 }
 
 /** Checks what sealwatch itself needs: its store (without changing it), its configuration and its runbooks. */
-async function judgeProgram(
+async function checkSealwatch(
   { config, leftOut = [], runbooks, broken }: Settings,
   env: Env,
 ): Promise<readonly ReportRow[]> {
   const { postgres } = config.store;
-  const store = await (postgres === undefined ? judgeFile(config.store) : judgePostgres(postgres, env));
+  const store = await (postgres === undefined ? checkStoreFile(config.store) : checkPostgres(postgres, env));
   return [
     toRow(null, "store", store),
-    ...leftOut.flatMap(judgeLeftOut).map((verdict) => toRow(null, "configuration", verdict)),
-    toRow(null, "runbooks", judgeRunbooks([...runbooks.keys()])),
-    ...broken.flatMap(judgeBroken).map((verdict) => toRow(null, "runbooks", verdict)),
-    ...(await judgeSchedules({ config, runbooks, broken })).map((verdict) => toRow(null, "schedule", verdict)),
+    ...leftOut.flatMap(evaluateLeftOut).map((verdict) => toRow(null, "configuration", verdict)),
+    toRow(null, "runbooks", evaluateRunbooks([...runbooks.keys()])),
+    ...broken.flatMap(evaluateBrokenRunbook).map((verdict) => toRow(null, "runbooks", verdict)),
+    ...(await evaluateSchedules({ config, runbooks, broken })).map((verdict) => toRow(null, "schedule", verdict)),
   ];
 }
 
-async function judgeSchedules({
+async function evaluateSchedules({
   config,
   ...catalog
 }: Pick<Settings, "config" | "runbooks" | "broken">): Promise<readonly Verdict[]> {
   if (config.schedule.length === 0) return [];
-  const { judgeSchedule, nextStartLine } = await import("../../app/schedules.ts");
+  const { validateSchedule, nextStartLine } = await import("../../app/schedules.ts");
   return config.schedule.map((schedule) => {
-    const wrong = judgeSchedule(schedule, config, catalog);
+    const wrong = validateSchedule(schedule, config, catalog);
     return wrong === undefined
       ? ok(nextStartLine(schedule))
       : problem(`schedule ${schedule.name} starts no run: ${wrong.message}`, `correct its ${wrong.key}`);
   });
 }
 
-function judgeRunbooks(ids: readonly string[]): Verdict {
+function evaluateRunbooks(ids: readonly string[]): Verdict {
   if (ids.length > 0) return ok(`${ids.length} loaded: ${ids.join(", ")}`);
   return warning("there are none, so nothing can be started", "name their folder in runbooks.directory");
 }
 
-function judgeLeftOut({ part, findings }: LeftOut): readonly Verdict[] {
+function evaluateLeftOut({ part, findings }: LeftOut): readonly Verdict[] {
   return findings.map(({ file, line, column, message }) =>
     problem(`${part} is left out: ${message}`, `correct ${file}:${line}:${column}`),
   );
 }
 
-function judgeBroken({ id, findings }: BrokenRunbook): readonly Verdict[] {
+function evaluateBrokenRunbook({ id, findings }: BrokenRunbook): readonly Verdict[] {
   const what = id === undefined ? "the runbooks cannot be read" : `${id} cannot be started`;
   return findings.map(({ file, line, column, message }) =>
     problem(`${what}: ${message}`, `correct ${file}:${line}:${column}`),
   );
 }
 
-async function judgePostgres(postgres: Postgres, env: Env): Promise<Verdict> {
+async function checkPostgres(postgres: Postgres, env: Env): Promise<Verdict> {
   try {
     return ok(await probePostgres(postgres, { env, logger: silentLogger }));
   } catch (error) {
@@ -177,7 +177,7 @@ async function judgePostgres(postgres: Postgres, env: Env): Promise<Verdict> {
   }
 }
 
-async function judgeFile(store: StoreConfig): Promise<Verdict> {
+async function checkStoreFile(store: StoreConfig): Promise<Verdict> {
   const found = await probeStoreFile(store);
   if ("why" in found) return problem(found.why, found.fix);
   const { path = DEFAULT_STORE_PATH } = store;

@@ -2,7 +2,7 @@ import { loginDependencies, openClusters } from "../../app/clusters.ts";
 import { createTerminalDiagnosis } from "../../app/diagnose.ts";
 import type { ConfigSettings } from "../../app/load-settings.ts";
 import { expiryTitle, type Expiry } from "../../diagnosis/clients/expiry.ts";
-import type { Judgement } from "../../diagnosis/judge.ts";
+import type { Evaluation } from "../../diagnosis/evaluate.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { formatIsoTime, formatMinute } from "../../lib/iso-time.ts";
 import { silentLogger } from "../../lib/logger.ts";
@@ -20,20 +20,20 @@ export async function expiry(io: Io, settings: ConfigSettings, { cluster, env, j
     io.err(`sealwatch expiry: ${whyNoCluster(settings, cluster ?? "")}`);
     return EXIT.badInput;
   }
-  const judgements = await readClusters({ ...settings.config, clusters: wanted }, env);
-  const rows = judgements
+  const evaluations = await readClusters({ ...settings.config, clusters: wanted }, env);
+  const rows = evaluations
     .flatMap(({ cluster: name, at, clients }) =>
       (clients?.expiries ?? []).map((each): Row => ({ ...each, cluster: name, now: at })),
     )
     .toSorted((left, right) => left.at - right.at);
-  const unread = judgements.flatMap((each) => gapsOf(each).map((why) => ({ cluster: each.cluster, why })));
+  const unread = evaluations.flatMap((each) => gapsOf(each).map((why) => ({ cluster: each.cluster, why })));
   if (json) io.out(JSON.stringify({ expiries: rows.map(toReport), unread }, undefined, 2));
   else for (const line of [...render(rows), ...unread.map((each) => `${each.cluster}: ${each.why}`)]) io.out(line);
-  const isWhole = judgements.every(({ clients }) => clients?.unread === undefined);
+  const isWhole = evaluations.every(({ clients }) => clients?.unread === undefined);
   return isWhole ? EXIT.fine : EXIT.failed;
 }
 
-async function readClusters(config: ConfigSettings["config"], env: Env): Promise<readonly Judgement[]> {
+async function readClusters(config: ConfigSettings["config"], env: Env): Promise<readonly Evaluation[]> {
   const { identityMemory, readAnew } = createTerminalDiagnosis(config, env);
   const login = loginDependencies(env, silentLogger);
   // A list must not make the canaries log in.
@@ -51,7 +51,7 @@ async function readClusters(config: ConfigSettings["config"], env: Env): Promise
   }
 }
 
-function gapsOf({ clients }: Judgement): readonly string[] {
+function gapsOf({ clients }: Evaluation): readonly string[] {
   const gaps = (clients?.dependencies ?? []).flatMap(({ subject, found }) => {
     if (found?.gap === undefined) return [];
     return found.gap === "denied"

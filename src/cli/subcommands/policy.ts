@@ -194,12 +194,12 @@ export function operatorSetups({ clusters }: Pick<Config, "clusters">): readonly
   return setups.length > 0 ? setups : [setupOf([], clusters)];
 }
 
-function setupOf(alike: readonly ClusterConfig[], judged: readonly ClusterConfig[] = alike): OperatorSetup {
+function setupOf(alike: readonly ClusterConfig[], considered: readonly ClusterConfig[] = alike): OperatorSetup {
   const { tokenRole, policyPrefix } = alike[0]?.operator ?? {
     tokenRole: Operator.shape.tokenRole.parse(undefined),
     policyPrefix: Operator.shape.policyPrefix.parse(undefined),
   };
-  return { clusters: alike.map(({ name }) => name), tokenRole, policyPrefix, program: programOf(judged) };
+  return { clusters: alike.map(({ name }) => name), tokenRole, policyPrefix, program: programOf(considered) };
 }
 
 /** For a script that calls `vault`: with `product: auto` the cluster may be OpenBao, and no node is asked here. */

@@ -89,7 +89,7 @@ export async function checkSlackApp(
     people: membersOf(config).map(([id]) => id),
     ...(timeoutMs === undefined ? {} : { timeoutMs }),
   });
-  return [...(slack.mode === "http" ? [SIGNED] : []), ...judge(config, exam)];
+  return [...(slack.mode === "http" ? [SIGNED] : []), ...evaluate(config, exam)];
 }
 
 const SIGNED = checkRow(
@@ -98,17 +98,17 @@ const SIGNED = checkRow(
   ok("it is set; only a request from Slack can show that it is right"),
 );
 
-function judge(config: Configured, exam: SlackExam): readonly CheckRow[] {
+function evaluate(config: Configured, exam: SlackExam): readonly CheckRow[] {
   const needs = needsOf(config, channelKinds(exam));
   return [
-    judgeBot(exam),
-    ...judgeScopes(needs, "bot", exam.bot),
-    ...judgeConnection(config, exam),
-    ...judgeChannels(config, exam),
-    ...judgeUserGroups(config, exam),
-    ...judgePeople(config, exam),
-    ...judgeDeletion(exam),
-    ...(exam.deletion === undefined ? [] : judgeScopes(needs, "user", exam.deletion)),
+    evaluateBot(exam),
+    ...evaluateScopes(needs, "bot", exam.bot),
+    ...evaluateConnection(config, exam),
+    ...evaluateChannels(config, exam),
+    ...evaluateUserGroups(config, exam),
+    ...evaluatePeople(config, exam),
+    ...evaluateDeletionToken(exam),
+    ...(exam.deletion === undefined ? [] : evaluateScopes(needs, "user", exam.deletion)),
   ];
 }
 
@@ -130,11 +130,11 @@ const INVALID_TOKEN_ERRORS: ReadonlySet<string> = new Set([
   "not_allowed_token_type",
 ]);
 
-export function judgeBot({ bot }: SlackExam): CheckRow {
-  return checkRow("token", "bot", judgeHolder(bot));
+export function evaluateBot({ bot }: SlackExam): CheckRow {
+  return checkRow("token", "bot", evaluateTokenHolder(bot));
 }
 
-function judgeHolder(bot: Answered<TokenHolder>): Verdict {
+function evaluateTokenHolder(bot: Answered<TokenHolder>): Verdict {
   if (!("value" in bot)) return tokenRefused(bot, "slack.botToken");
   const { team, teamId, user, userId, botId } = bot.value;
   if (botId === undefined)
@@ -154,7 +154,7 @@ export function tokenRefused(
 }
 
 /** Checks that the token has the scopes that this configuration needs, and none that sealwatch never uses. */
-export function judgeScopes(
+export function evaluateScopes(
   needs: SlackNeeds,
   token: SlackTokenKind,
   holder: Answered<TokenHolder>,
@@ -169,7 +169,7 @@ export function judgeScopes(
   const known = new Set(SCOPES.filter((each) => each.token === token).map(({ scope }) => scope));
   const unneeded = scopes.filter((scope) => !known.has(scope));
   return [
-    ...wanted.map((each) => checkRow("scope", each.scope, judgeScope(each, scopes))),
+    ...wanted.map((each) => checkRow("scope", each.scope, evaluateScope(each, scopes))),
     ...(unneeded.length === 0
       ? []
       : [
@@ -185,7 +185,7 @@ export function judgeScopes(
   ];
 }
 
-function judgeScope({ scope, why, without, spare }: ScopeNeed, scopes: readonly string[]): Verdict {
+function evaluateScope({ scope, why, without, spare }: ScopeNeed, scopes: readonly string[]): Verdict {
   if (scopes.includes(scope)) return ok(plain(why));
   const fix = `add the scope ${scope} (OAuth & Permissions) and install the app again`;
   return spare ? warning(`missing: ${plain(without)}`, fix) : problem(`missing: ${plain(without)}`, fix);
@@ -196,8 +196,8 @@ function plain(text: string): string {
   return text.replaceAll("`", "");
 }
 
-export function judgeConnection({ slack, externalUrl }: Configured, { connection }: SlackExam): readonly CheckRow[] {
-  if (slack.mode === "http") return [checkRow("connection", "http", judgeUrl(externalUrl))];
+export function evaluateConnection({ slack, externalUrl }: Configured, { connection }: SlackExam): readonly CheckRow[] {
+  if (slack.mode === "http") return [checkRow("connection", "http", evaluateUrl(externalUrl))];
   if (connection === undefined) return [];
   if ("value" in connection) return [checkRow("connection", "socket", ok("Socket Mode accepts connections"))];
   const lacks = connection.error === "missing_scope" || connection.error === "not_allowed_token_type";
@@ -210,7 +210,7 @@ export function judgeConnection({ slack, externalUrl }: Configured, { connection
   return [checkRow("connection", "socket", verdict)];
 }
 
-function judgeUrl(externalUrl: string | undefined): Verdict {
+function evaluateUrl(externalUrl: string | undefined): Verdict {
   if (externalUrl === undefined)
     return problem("Slack needs an address to post to", "write externalUrl into the configuration");
   const url = requestUrl(externalUrl);
@@ -220,13 +220,13 @@ function judgeUrl(externalUrl: string | undefined): Verdict {
   );
 }
 
-export function judgeChannels({ slack }: Configured, { channels }: SlackExam): readonly CheckRow[] {
+export function evaluateChannels({ slack }: Configured, { channels }: SlackExam): readonly CheckRow[] {
   return channelsOf(slack).map((channel) =>
-    checkRow("channel", channel.id, judgeChannel(channel, channels.get(channel.id))),
+    checkRow("channel", channel.id, evaluateChannel(channel, channels.get(channel.id))),
   );
 }
 
-function judgeChannel({ uses }: NamedChannel, answer: Answered<undefined> | undefined): Verdict {
+function evaluateChannel({ uses }: NamedChannel, answer: Answered<undefined> | undefined): Verdict {
   const of = uses.join(", ");
   if (answer === undefined) return problem(`${of}: not checked`, "correct the bot token first");
   if ("value" in answer) return ok(`${of}: the bot is in it`);
@@ -250,13 +250,13 @@ function withoutHistory(of: string, needed = "channels:history"): Verdict {
   );
 }
 
-export function judgeUserGroups(config: Configured, { userGroups }: SlackExam): readonly CheckRow[] {
+export function evaluateUserGroups(config: Configured, { userGroups }: SlackExam): readonly CheckRow[] {
   return userGroupsOf(config).map(([group, name]) =>
-    checkRow("user-group", name, judgeGroup(group, userGroups.get(group))),
+    checkRow("user-group", name, evaluateGroup(group, userGroups.get(group))),
   );
 }
 
-function judgeGroup(group: string, answer: DirectoryResult<number> | undefined): Verdict {
+function evaluateGroup(group: string, answer: DirectoryResult<number> | undefined): Verdict {
   if (answer === undefined) return problem(`${group}: not checked`, "correct the bot token first");
   if ("failure" in answer)
     return problem(`${group}: ${answer.failure.message}`, "until it can be read, this group grants no role");
@@ -264,13 +264,15 @@ function judgeGroup(group: string, answer: DirectoryResult<number> | undefined):
   return ok(`${group}: ${answer.value} ${answer.value === 1 ? "person" : "people"}`);
 }
 
-export function judgePeople(config: Configured, { bot, people }: SlackExam): readonly CheckRow[] {
+export function evaluatePeople(config: Configured, { bot, people }: SlackExam): readonly CheckRow[] {
   const lacksScope = "value" in bot && bot.value.scopes?.includes("users:read") === false;
-  return membersOf(config).map(([id, name]) => checkRow("person", name, judgePerson(id, people.get(id), lacksScope)));
+  return membersOf(config).map(([id, name]) =>
+    checkRow("person", name, evaluatePerson(id, people.get(id), lacksScope)),
+  );
 }
 
 /** Users choose their own names, so the id is printed too. */
-function judgePerson(id: string, answer: DirectoryResult<SlackAccount> | undefined, lacksScope: boolean): Verdict {
+function evaluatePerson(id: string, answer: DirectoryResult<SlackAccount> | undefined, lacksScope: boolean): Verdict {
   if (answer === undefined) return problem(`${id}: not checked`, "correct the bot token first");
   if ("failure" in answer) return unread(id, answer.failure, lacksScope);
   const { kind, name } = answer.value;
@@ -292,7 +294,7 @@ function unread(id: string, { reason, message }: Failure, lacksScope: boolean): 
 }
 
 /** Checks who owns the deletion token. Whether they may delete others' messages, only a real deletion would show. */
-export function judgeDeletion({ deletion, people }: SlackExam): readonly CheckRow[] {
+export function evaluateDeletionToken({ deletion, people }: SlackExam): readonly CheckRow[] {
   if (deletion === undefined) return [];
   if (!("value" in deletion)) return [checkRow("deletion", undefined, tokenRefused(deletion, "slack.deletionToken"))];
   const { user, userId, botId } = deletion.value;

@@ -3,7 +3,7 @@ import { loginDependencies, openClusters } from "../../app/clusters.ts";
 import { createTerminalDiagnosis } from "../../app/diagnose.ts";
 import type { ConfigSettings } from "../../app/load-settings.ts";
 import { systemClock, systemTimers } from "../../app/system.ts";
-import type { FoundProblem, Judgement } from "../../diagnosis/judge.ts";
+import type { FoundProblem, Evaluation } from "../../diagnosis/evaluate.ts";
 import type { Silence } from "../../diagnosis/observation.ts";
 import {
   problemSentence,
@@ -42,20 +42,21 @@ export async function status(io: Io, settings: ConfigSettings, options: StatusOp
   const logsIn = options.login === true || io.interactive;
   const last = await withClusters({ ...config, clusters: wanted }, { env, logsIn }, async (poll) => {
     if (watchUntil !== undefined) return await watch(io, poll, { json, signal: watchUntil });
-    const judged = await poll();
-    for (const line of json ? [JSON.stringify(reportsOf(judged), undefined, 2)] : linesOf(judged, io)) io.out(line);
-    return judged;
+    const evaluated = await poll();
+    for (const line of json ? [JSON.stringify(reportsOf(evaluated), undefined, 2)] : linesOf(evaluated, io))
+      io.out(line);
+    return evaluated;
   });
   return isWhole && last.every(({ view }) => view.serves) ? EXIT.fine : EXIT.failed;
 }
 
-type Judged = readonly { readonly judgement: Judgement; readonly view: ClusterStatusView }[];
+type EvaluatedClusters = readonly { readonly evaluation: Evaluation; readonly view: ClusterStatusView }[];
 
 async function withClusters(
   config: ConfigSettings["config"],
   { env, logsIn }: { readonly env: Env; readonly logsIn: boolean },
-  task: (poll: () => Promise<Judged>) => Promise<Judged>,
-): Promise<Judged> {
+  task: (poll: () => Promise<EvaluatedClusters>) => Promise<EvaluatedClusters>,
+): Promise<EvaluatedClusters> {
   const { identityMemory, poll } = createTerminalDiagnosis(config, env);
   const login = logsIn && { login: loginDependencies(env, silentLogger) };
   const clusters = openClusters(config.clusters, { env, identityMemory, logger: silentLogger, ...login });
@@ -63,8 +64,8 @@ async function withClusters(
     await clusters.discover();
     const { signal } = new AbortController();
     return await task(async () => {
-      const judgements = await Promise.all(clusters.all.map(async (each) => await poll(each, { signal })));
-      return judgements.map((judgement) => ({ judgement, view: buildStatusView(judgement) }));
+      const evaluations = await Promise.all(clusters.all.map(async (each) => await poll(each, { signal })));
+      return evaluations.map((evaluation) => ({ evaluation, view: buildStatusView(evaluation) }));
     });
   } finally {
     await clusters.close();
@@ -77,12 +78,12 @@ const CLEAR_SCREEN = "\u001B[H\u001B[2J";
 /** Redraws a terminal after each look. Anything else gets a look only if a node or a problem has changed. */
 async function watch(
   io: Io,
-  poll: () => Promise<Judged>,
+  poll: () => Promise<EvaluatedClusters>,
   { json, signal }: { readonly json: boolean; readonly signal: AbortSignal },
-): Promise<Judged> {
+): Promise<EvaluatedClusters> {
   for (let before = ""; ;) {
-    const judged = await poll();
-    const reports = reportsOf(judged);
+    const evaluated = await poll();
+    const reports = reportsOf(evaluated);
     const gist = JSON.stringify(reports, [
       "cluster",
       "serves",
@@ -100,23 +101,23 @@ async function watch(
     ]);
     const head = `as of ${new Date(systemClock.now()).toISOString().slice(0, 19).replace("T", " ")} UTC`;
     if (io.styled === true && !json)
-      io.out([`${CLEAR_SCREEN}${head}; Ctrl-C ends it`, ...linesOf(judged, io)].join("\n"));
-    else if (gist !== before) io.out(json ? JSON.stringify(reports) : [head, ...linesOf(judged, io)].join("\n"));
+      io.out([`${CLEAR_SCREEN}${head}; Ctrl-C ends it`, ...linesOf(evaluated, io)].join("\n"));
+    else if (gist !== before) io.out(json ? JSON.stringify(reports) : [head, ...linesOf(evaluated, io)].join("\n"));
     before = gist;
     await wait(WATCH_EVERY_MS, systemTimers, signal);
-    if (signal.aborted) return judged;
+    if (signal.aborted) return evaluated;
   }
 }
 
-function reportsOf(judged: Judged): readonly StatusReport[] {
-  return judged.map(({ judgement, view }) => toReport(judgement, view));
+function reportsOf(evaluated: EvaluatedClusters): readonly StatusReport[] {
+  return evaluated.map(({ evaluation, view }) => toReport(evaluation, view));
 }
 
 const COLOURS = { Healthy: "green", Degraded: "yellow", Unknown: "yellow", Down: "red" } as const;
 
-function linesOf(judged: Judged, { styled }: Io): readonly string[] {
-  return judged.flatMap(({ view, judgement }) => {
-    const [head = "", ...rest] = renderStatus(withRaftId(view, judgement));
+function linesOf(evaluated: EvaluatedClusters, { styled }: Io): readonly string[] {
+  return evaluated.flatMap(({ view, evaluation }) => {
+    const [head = "", ...rest] = renderStatus(withRaftId(view, evaluation));
     const colour = COLOURS[view.condition];
     return [styled === true ? styleText(["bold", colour], head, { validateStream: false }) : head, ...rest];
   });
@@ -170,8 +171,8 @@ export type NodeStatus = {
   readonly detail: string;
 };
 
-export function toReport(judgement: Judgement, view: ClusterStatusView): StatusReport {
-  const { cluster, problems, unknown } = judgement;
+export function toReport(evaluation: Evaluation, view: ClusterStatusView): StatusReport {
+  const { cluster, problems, unknown } = evaluation;
   return {
     cluster,
     condition: view.condition,
@@ -189,14 +190,14 @@ export function toReport(judgement: Judgement, view: ClusterStatusView): StatusR
       runbook: runbook ?? null,
     })),
     unknown: unknown.map(({ name, why }) => ({ problem: name, why })),
-    unchecked: (judgement.unchecked ?? []).map(({ name, why }) => ({ problem: name, why })),
-    firing: alertReports(judgement, view),
-    upgrade: judgement.operations?.upgrade?.run ?? null,
+    unchecked: (evaluation.unchecked ?? []).map(({ name, why }) => ({ problem: name, why })),
+    firing: alertReports(evaluation, view),
+    upgrade: evaluation.operations?.upgrade?.run ?? null,
     nodes: view.nodes.map(toNodeStatus),
   };
 }
 
-function alertReports({ alerts }: Judgement, { firing = [] }: ClusterStatusView): StatusReport["firing"] {
+function alertReports({ alerts }: Evaluation, { firing = [] }: ClusterStatusView): StatusReport["firing"] {
   if (firing.length === 0 && (alerts === undefined || alerts.isOff === true || alerts.unread !== undefined))
     return null;
   return firing.map(({ name: alert, severity = null, node = null, summary = null, runbook = null, since = null }) => ({
@@ -216,7 +217,7 @@ function toNodeStatus({ name: node, state, contact, version, detail }: NodeStatu
 const MARKS = { critical: "PROBLEM", warning: "WARNING" } as const;
 
 /** Behind one address, the other nodes are named by their raft ids. */
-function withRaftId(view: ClusterStatusView, { members, topology: { entry } }: Judgement): ClusterStatusView {
+function withRaftId(view: ClusterStatusView, { members, topology: { entry } }: Evaluation): ClusterStatusView {
   const own = members?.value.find(({ id, node }) => entry !== undefined && node === entry.name && id !== node);
   const nodes = view.nodes.map((node) =>
     node.name === own?.node

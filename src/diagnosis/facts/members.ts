@@ -111,7 +111,7 @@ export function autopilotReport({ servers, leader: leaderId }: AutopilotState, i
 }
 
 /** Combines autopilot's report with the node's own status, which is newer. */
-export function judgeMember(
+export function evaluateMember(
   report: AutopilotReport,
   { isUnsealed, progress }: NodeSelfReport,
   at: Timestamp,

@@ -24,12 +24,12 @@ export const POINTS: readonly Point[] = [
   rootTokens,
 ];
 
-export type JudgedPoint = Assessment & { readonly point: string };
+export type EvaluatedPoint = Assessment & { readonly point: string };
 
-/** The one judgement behind `sealwatch doctor --hardening` and the collector `hardening`. */
-export function judgeHardening(evidence: Evidence): readonly JudgedPoint[] {
-  return POINTS.map(({ name, judge }) => {
-    const { state, seen, mend } = judge(evidence);
+/** The one evaluation behind `sealwatch doctor --hardening` and the collector `hardening`. */
+export function evaluateHardening(evidence: Evidence): readonly EvaluatedPoint[] {
+  return POINTS.map(({ name, evaluate }) => {
+    const { state, seen, mend } = evaluate(evidence);
     return { point: name, state, seen: plain(seen).replaceAll(/\s+/gu, " "), mend };
   });
 }

@@ -24,11 +24,11 @@ export type Evidence = ClusterReading & {
   readonly now: Timestamp;
 };
 
-/** One point of the hardening checklist. `judge` is pure, and never calls good what was not read. */
+/** One point of the hardening checklist. Its evaluation is pure, and never rates unread data as good. */
 export type Point = {
   /** The label `point`. */
   readonly name: string;
-  readonly judge: (evidence: Evidence) => Assessment;
+  readonly evaluate: (evidence: Evidence) => Assessment;
 };
 
 export function good(seen: string): Assessment {
@@ -66,14 +66,14 @@ export function listed(items: readonly string[]): string {
 export type NodeAssessment = readonly [state: "good" | "bad" | "unknown", seen: string];
 
 /** One bad node makes the point bad, and it is good only if every expected node is. */
-export function judgeNodes(
+export function evaluateNodes(
   { nodes, expectedNodes }: Evidence,
-  judge: (node: NodeReading) => NodeAssessment,
+  evaluate: (node: NodeReading) => NodeAssessment,
   mend: readonly Step[],
 ): Assessment {
-  const judged = nodes.map((node) => ({ name: node.name, result: judge(node) }));
-  const states = new Set(judged.map(({ result: [state] }) => state));
-  const alike = Map.groupBy(judged, ({ result: [, seen] }) => seen);
+  const results = nodes.map((node) => ({ name: node.name, result: evaluate(node) }));
+  const states = new Set(results.map(({ result: [state] }) => state));
+  const alike = Map.groupBy(results, ({ result: [, seen] }) => seen);
   const isIncomplete = nodes.length < Math.max(1, expectedNodes);
   const seen = [
     ...[...alike].map(([text, group]) => `${group.map(({ name }) => name).join(", ")}: ${text}`),

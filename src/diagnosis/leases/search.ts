@@ -115,7 +115,7 @@ class Search<Stop extends string> {
       const stop = await this.#drain();
       if (stop !== undefined) return stop;
     } while (await this.#enterWideLevel());
-    return await this.#judge();
+    return await this.#evaluate();
   }
 
   async #drain(): Promise<"max-requests" | Stop | undefined> {
@@ -233,7 +233,7 @@ class Search<Stop extends string> {
     return true;
   }
 
-  async #judge(): Promise<SearchLimit | undefined> {
+  async #evaluate(): Promise<SearchLimit | undefined> {
     if (this.#skipped.size > 0) return "namespaces";
     if (this.#finishedAt.size < this.#mounts.length) return this.#isTooDeep ? "max-depth" : "max-requests";
     const total = this.#total;

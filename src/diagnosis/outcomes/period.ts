@@ -12,9 +12,9 @@ export type Period = Pick<Step, "from" | "to"> & {
   readonly refusingNodes: number;
 };
 
-type Judged = Pick<Step, "ok" | "failed" | "tookMs"> & { readonly rule: Rule };
+type StepCounts = Pick<Step, "ok" | "failed" | "tookMs"> & { readonly rule: Rule };
 
-export function advance(before: Baseline | undefined, { rule, ...counted }: Judged, period: Period): Baseline {
+export function advance(before: Baseline | undefined, { rule, ...counted }: StepCounts, period: Period): Baseline {
   const { from, to, isPast, gapMs } = period;
   const step = { ...counted, from, to };
   if (!isPast) return follow(before ?? NO_BASELINE, step, rule);

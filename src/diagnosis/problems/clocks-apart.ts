@@ -1,7 +1,7 @@
 import { MAX_CLOCK_SKEW_SECONDS } from "../limits.ts";
 import { defineProblem } from "../problem.ts";
 
-/** Each node judges tokens, leases and certificates by its own clock. */
+/** Each node validates tokens, leases and certificates by its own clock. */
 export const clocksApart = defineProblem({
   name: "clocks-apart",
   severity: "warning",

@@ -1,4 +1,4 @@
-import { judgeMember } from "../facts/members.ts";
+import { evaluateMember } from "../facts/members.ts";
 import { defineProblem } from "../problem.ts";
 
 /** Behind one address, a member that sealwatch cannot ask says nothing about whether its machine is gone. */
@@ -17,7 +17,7 @@ export const unheardMember = defineProblem({
   needs: ["members"],
   find: ({ members, entry, at }) => {
     const lost = members.filter(
-      (member) => member.node === undefined && judgeMember(member, { progress: undefined }, at) === "lost",
+      (member) => member.node === undefined && evaluateMember(member, { progress: undefined }, at) === "lost",
     );
     return entry === undefined || lost.length === 0
       ? []

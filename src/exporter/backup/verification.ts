@@ -43,7 +43,7 @@ const result = gauge(
     .join(", ")}. No sample without an object, nor where verification is off.`,
   [...LABELS, "result"],
 );
-const judgedAt = gauge(
+const evaluatedAt = gauge(
   "sealwatch_backup_verification_timestamp_seconds",
   "When this replica last found an object intact, corrupt or foreign by reading it, as a Unix time; 0 if never since its start.",
   LABELS,
@@ -74,7 +74,7 @@ const sealInfo = gauge(
   [...LABELS, "seal_type", "key_id"],
 );
 
-export const VERIFICATION_FAMILIES = [result, judgedAt, readBytes, budget, raftIndex, atRisk, sealInfo];
+export const VERIFICATION_FAMILIES = [result, evaluatedAt, readBytes, budget, raftIndex, atRisk, sealInfo];
 
 export async function verificationFamilies(
   watches: readonly BackupWatch[],
@@ -102,7 +102,7 @@ export async function verificationFamilies(
       const found = listing && resultOf(listing, now);
       return found && Object.keys(RESULTS).map((name) => ({ labels: { result: name }, value: Number(name === found) }));
     }),
-    family(judgedAt, ({ usage }) => (usage.judgedAt ?? 0) / 1000),
+    family(evaluatedAt, ({ usage }) => (usage.evaluatedAt ?? 0) / 1000),
     family(readBytes, ({ usage }) => usage.readBytes),
     family(budget, ({ usage }) => usage.budgetBytes),
     family(raftIndex, ({ snapshot }) => snapshot?.index),

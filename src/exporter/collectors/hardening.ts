@@ -1,5 +1,5 @@
 import type { HardeningLimits } from "../../config/sections/exporter.ts";
-import { judgeHardening, POINTS } from "../../diagnosis/hardening/checklist.ts";
+import { evaluateHardening, POINTS } from "../../diagnosis/hardening/checklist.ts";
 import { POINT_STATES, type Destination } from "../../diagnosis/hardening/point.ts";
 import { HARDENING_POLICY, type ClusterReading } from "../../diagnosis/hardening/read.ts";
 import type { Clock, Timers, Timestamp } from "../../lib/clock.ts";
@@ -25,7 +25,7 @@ export type HardeningOptions = {
   readonly interval: HardeningLimits["interval"];
   /** Never throws. Undefined for a cluster that is no longer configured. */
   readonly read: (cluster: VaultCluster, signal: AbortSignal) => Promise<ClusterReading | undefined>;
-  /** Makes no request, so backups and drills are judged as they are at each scrape. */
+  /** Makes no request, so backups and drills are evaluated as they are at each scrape. */
   readonly destinations: (cluster: string) => readonly Destination[];
   readonly clock: Clock;
   readonly timers: Timers;
@@ -47,9 +47,9 @@ export function createHardeningCollector(options?: HardeningOptions): Collector 
     background: options === undefined ? IDLE : readAtIntervals(last, options),
     collect: async ({ cluster }) => {
       const known = last.get(cluster.name);
-      const judged = known && options ? judge(known.reading, options) : [];
+      const points = known && options ? evaluate(known.reading, options) : [];
       const samples = POINTS.flatMap(({ name: point }) => {
-        const found = judged.find((each) => each.point === point)?.state ?? "unknown";
+        const found = points.find((each) => each.point === point)?.state ?? "unknown";
         return POINT_STATES.map((state) => ({ labels: { point, state }, value: Number(state === found) }));
       });
       return await Promise.resolve([withSamples(hardening, samples), withValue(lastRead, known && known.at / 1000)]);
@@ -57,8 +57,8 @@ export function createHardeningCollector(options?: HardeningOptions): Collector 
   };
 }
 
-function judge(reading: ClusterReading, { destinations, clock }: HardeningOptions) {
-  return judgeHardening({ ...reading, destinations: destinations(reading.config.name), now: clock.now() });
+function evaluate(reading: ClusterReading, { destinations, clock }: HardeningOptions) {
+  return evaluateHardening({ ...reading, destinations: destinations(reading.config.name), now: clock.now() });
 }
 
 /** Also before the first reading, so that a program in a crash loop does not list every token at each start. */
@@ -83,7 +83,7 @@ function readAtIntervals(last: Map<string, Last>, options: HardeningOptions): Ba
     const reading = await options.read(cluster, signal);
     if (reading === undefined || signal.aborted) return;
     last.set(cluster.name, { cluster, reading, at });
-    for (const { point, state, seen } of judge(reading, options))
+    for (const { point, state, seen } of evaluate(reading, options))
       if (state === "unknown")
         logger.info("a point of hardening is unknown", { vault_cluster: cluster.name, point, seen });
   };

@@ -13,7 +13,7 @@ const problem = gauge(
   "1 for each problem that the cluster has now; one that is only the consequence of another is left out. vault_node is empty when it is the whole cluster's, and only a mount's problem has mount. docs/reference/problems.md says what each is.",
   ["problem", "vault_node", "severity", "mount"],
 );
-const judged = gauge(
+const evaluated = gauge(
   "sealwatch_problem_judged",
   "1 if enough is known to say whether the cluster has this problem, 0 if not: without it a missing sealwatch_problem says nothing.",
   ["problem"],
@@ -36,7 +36,7 @@ export function createProblemsCollector(diagnosis: Diagnosis = createDiagnosis()
     help: "What is wrong with the cluster, in the same words as everywhere in sealwatch.",
     families: [
       problem,
-      judged,
+      evaluated,
       withheld,
       operation,
       namespaceSealed,
@@ -48,10 +48,10 @@ export function createProblemsCollector(diagnosis: Diagnosis = createDiagnosis()
     native: DIAGNOSIS_NATIVE,
     graceMs: 100,
     async collect(context) {
-      const judgement = await diagnosis.poll(context);
+      const evaluation = await diagnosis.poll(context);
       // An outage on purpose still alerts, and the rules find it by these problems.
-      const problems = [...judgement.problems, ...judgement.consequences.filter(({ isIntended }) => isIntended)];
-      const unknown = [...judgement.unknown, ...(judgement.unchecked ?? [])];
+      const problems = [...evaluation.problems, ...evaluation.consequences.filter(({ isIntended }) => isIntended)];
+      const unknown = [...evaluation.unknown, ...(evaluation.unchecked ?? [])];
       return [
         withSamples(
           problem,
@@ -61,7 +61,7 @@ export function createProblemsCollector(diagnosis: Diagnosis = createDiagnosis()
           })),
         ),
         withSamples(
-          judged,
+          evaluated,
           PROBLEMS.map(({ name }) => ({
             labels: { problem: name },
             value: Number(unknown.every((each) => each.name !== name)),
@@ -73,11 +73,11 @@ export function createProblemsCollector(diagnosis: Diagnosis = createDiagnosis()
             .filter(({ isWithheld }) => isWithheld)
             .map(({ name, node }) => ({ labels: { problem: name, vault_node: node ?? "" }, value: 1 })),
         ),
-        withSamples(operation, operationSamples(judgement.operations)),
-        namespaceFamily(judgement.namespaces),
-        ...outcomeFamilies(judgement.outcomes),
-        ...processFamilies(judgement.processes),
-        ...clientFamilies(judgement),
+        withSamples(operation, operationSamples(evaluation.operations)),
+        namespaceFamily(evaluation.namespaces),
+        ...outcomeFamilies(evaluation.outcomes),
+        ...processFamilies(evaluation.processes),
+        ...clientFamilies(evaluation),
       ];
     },
   };

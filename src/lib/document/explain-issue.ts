@@ -12,7 +12,11 @@ export type DocumentProblem = {
 };
 
 /** A value and the schema that it was checked against. */
-export type Judged = { readonly schema: z.core.$ZodType; readonly value: unknown; readonly choose: ChooseOption };
+export type ValidationContext = {
+  readonly schema: z.core.$ZodType;
+  readonly value: unknown;
+  readonly choose: ChooseOption;
+};
 
 /**
  * At most this many unknown keys per map: one more than the findings that are shown, so that "there are more" appears.
@@ -23,12 +27,12 @@ const MAX_KEYS = 101;
  * Describes a zod issue for the file's author: what was expected, and the nearest known name. One issue can give
  * several problems.
  */
-export function explainIssue(issue: z.core.$ZodIssue, judged: Judged): readonly DocumentProblem[] {
+export function explainIssue(issue: z.core.$ZodIssue, context: ValidationContext): readonly DocumentProblem[] {
   const { path } = issue;
-  const value = valueAt(judged.value, path);
+  const value = valueAt(context.value, path);
   if (issue.code === "unrecognized_keys")
-    return issue.keys.slice(0, MAX_KEYS).map((key) => unknownKey(path, key, judged));
-  if (issue.code === "invalid_union") return explainUnion(issue, judged);
+    return issue.keys.slice(0, MAX_KEYS).map((key) => unknownKey(path, key, context));
+  if (issue.code === "invalid_union") return explainUnion(issue, context);
   if (issue.code === "invalid_key") {
     const why = issue.issues[0]?.message ?? "another name";
     return [{ path, on: "key", rule: "invalid-value", message: `${nameOf(path)} must be ${why}` }];
@@ -37,7 +41,7 @@ export function explainIssue(issue: z.core.$ZodIssue, judged: Judged): readonly 
   return [{ path, on: "value", rule: "invalid-value", message: `${nameOf(path)} ${complaint(issue, value)}` }];
 }
 
-function unknownKey(path: DocumentPath, key: string, { schema, value, choose }: Judged): DocumentProblem {
+function unknownKey(path: DocumentPath, key: string, { schema, value, choose }: ValidationContext): DocumentProblem {
   const found = schemaAt(schema, value, path, choose);
   const chosen = found instanceof z.ZodUnion ? meantOption(found, valueAt(value, path), choose) : found;
   const bare = chosen === undefined || typeof chosen === "string" ? undefined : bareSchema(chosen);
@@ -67,12 +71,12 @@ function absent(path: DocumentPath, value: unknown, wanted: string): DocumentPro
   return { path, on: "key", rule: "missing-key", message: `${nameOf(path)} ${state}; it must be ${wanted}` };
 }
 
-function explainUnion(issue: z.core.$ZodIssueInvalidUnion, judged: Judged): readonly DocumentProblem[] {
+function explainUnion(issue: z.core.$ZodIssueInvalidUnion, context: ValidationContext): readonly DocumentProblem[] {
   const { path } = issue;
-  const value = valueAt(judged.value, path);
+  const value = valueAt(context.value, path);
   if ("options" in issue && issue.options !== undefined) return [notAnOption(path, value, issue.options.map(String))];
-  const union = schemaAt(judged.schema, judged.value, path, judged.choose);
-  const chosen = union instanceof z.ZodUnion ? chooseOption(union, value, issue, judged.choose) : undefined;
+  const union = schemaAt(context.schema, context.value, path, context.choose);
+  const chosen = union instanceof z.ZodUnion ? chooseOption(union, value, issue, context.choose) : undefined;
   const wanted = typeof chosen === "string" ? chosen : unionWants(issue);
   if (value === undefined || value === null) return [absent(path, value, wanted)];
   if (chosen === undefined || typeof chosen === "string") {
@@ -80,19 +84,23 @@ function explainUnion(issue: z.core.$ZodIssueInvalidUnion, judged: Judged): read
     const given = typeof chosen === "string" && isMap ? "" : `, not ${describeValue(value)}`;
     return [{ path, on: "value", rule: "invalid-value", message: `${nameOf(path)} must be ${wanted}${given}` }];
   }
-  return explainOption(chosen, path, judged);
+  return explainOption(chosen, path, context);
 }
 
-function explainOption(option: z.core.$ZodType, path: DocumentPath, judged: Judged): readonly DocumentProblem[] {
+function explainOption(
+  option: z.core.$ZodType,
+  path: DocumentPath,
+  context: ValidationContext,
+): readonly DocumentProblem[] {
   // An item is named after its list, so the key above the option is kept.
   const key = path.slice(-1).filter((last) => typeof last === "string" && option instanceof z.ZodArray);
   const [name] = key;
-  const found = valueAt(judged.value, path);
+  const found = valueAt(context.value, path);
   const [schema, value] = name === undefined ? [option, found] : [z.object({ [name]: option }), { [name]: found }];
   const issues = z.safeParse(schema, value).error?.issues ?? [];
   const above = path.slice(0, path.length - key.length);
   return issues
-    .flatMap((issue) => explainIssue(issue, { ...judged, schema, value }))
+    .flatMap((issue) => explainIssue(issue, { ...context, schema, value }))
     .map((problem) => ({ ...problem, path: [...above, ...problem.path] }));
 }
 

@@ -4,7 +4,7 @@ import { errorCode } from "../failure.ts";
 import { FileTooLargeError } from "../file-too-large.ts";
 import type { Finding } from "../finding.ts";
 import { findSecretByForm, redact } from "../secret.ts";
-import { explainIssue, type DocumentProblem, type Judged } from "./explain-issue.ts";
+import { explainIssue, type DocumentProblem, type ValidationContext } from "./explain-issue.ts";
 import { MAX_CHARACTERS, parseYaml } from "./parse-yaml.ts";
 import type { Positions } from "./positions.ts";
 import type { ChooseOption } from "./schema-at.ts";
@@ -51,15 +51,19 @@ export function readDocument<T>({
   const parsed = schema.safeParse(yaml.value);
   if (parsed.success && secrets.length === 0)
     return { ok: true, value: parsed.data, written: yaml.value, positions: yaml.positions };
-  const judged = { schema, value: yaml.value, choose };
-  const problems = firstProblems(parsed.error?.issues ?? [], judged, MAX_FINDINGS);
+  const context = { schema, value: yaml.value, choose };
+  const problems = firstProblems(parsed.error?.issues ?? [], context, MAX_FINDINGS);
   return { ok: false, findings: firstFindings(sortFindings([...problems.map(findingOf), ...secrets])) };
 }
 
-function firstProblems(issues: readonly z.core.$ZodIssue[], judged: Judged, count: number): readonly DocumentProblem[] {
+function firstProblems(
+  issues: readonly z.core.$ZodIssue[],
+  context: ValidationContext,
+  count: number,
+): readonly DocumentProblem[] {
   const problems: DocumentProblem[] = [];
   for (const issue of issues) {
-    problems.push(...explainIssue(issue, judged));
+    problems.push(...explainIssue(issue, context));
     if (problems.length > count) break;
   }
   return problems.slice(0, count + 1);

@@ -8,7 +8,7 @@ import type { DocumentPath } from "./positions.ts";
  */
 export type ChooseOption = (union: z.ZodUnion, value: unknown) => z.core.$ZodType | string | undefined;
 
-/** Finds the schema that judges the value at a path, so that known keys can be named; undefined when there is none. */
+/** Finds the schema that validates the value at a path, so that known keys can be named; undefined when there is none. */
 export function schemaAt(
   schema: z.core.$ZodType,
   value: unknown,

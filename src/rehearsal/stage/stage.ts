@@ -276,7 +276,7 @@ function momentsOf(event: RunEvent, all: readonly RunEvent[]): readonly Moment[]
     case "RunStarted":
       return [{ step: "start", is: "begun" }];
     case "StepStarted":
-      // Nobody can act on an instruction before the diagnosis has judged it.
+      // Nobody can act on an instruction before the diagnosis has evaluated it.
       return isGuarded(all[all.lastIndexOf(event) + 1]) ? [] : [{ step: event.step, is: "begun" }];
     case "ManualBegun":
       return [{ step: event.step, is: "begun" }];

@@ -97,9 +97,9 @@ function valueProblem(key: string, value: Template | number | boolean, schema: z
 
 function constantProblem(key: string, value: string | number | boolean, schema: z.core.$ZodType): string | undefined {
   const whole = z.object({ [key]: schema });
-  const judged = { schema: whole, value: { [key]: value }, choose: () => undefined };
-  const issues = whole.safeParse(judged.value).error?.issues ?? [];
-  return issues.flatMap((issue) => explainIssue(issue, judged)).map(({ message }) => message)[0];
+  const validation = { schema: whole, value: { [key]: value }, choose: () => undefined };
+  const issues = whole.safeParse(validation.value).error?.issues ?? [];
+  return issues.flatMap((issue) => explainIssue(issue, validation)).map(({ message }) => message)[0];
 }
 
 function fits(given: string, wanted: ValueType): boolean {

@@ -6,7 +6,7 @@ export type Claim = { readonly condition: ASTNode; readonly holds: boolean };
 
 /** Whether a condition holds wherever the claim does; undefined if the claim does not settle that. */
 export function follows(condition: ASTNode, claim: Claim): boolean | undefined {
-  return judge(condition, new Map(factsOf(claim)));
+  return evaluate(condition, new Map(factsOf(claim)));
 }
 
 function factsOf({ condition, holds }: Claim): readonly (readonly [string, boolean])[] {
@@ -19,16 +19,16 @@ function factsOf({ condition, holds }: Claim): readonly (readonly [string, boole
   ];
 }
 
-function judge(condition: ASTNode, facts: ReadonlyMap<string, boolean>): boolean | undefined {
+function evaluate(condition: ASTNode, facts: ReadonlyMap<string, boolean>): boolean | undefined {
   const known = facts.get(sourceOf(condition));
   if (known !== undefined) return known;
   if (condition.op === "!_") {
-    const inner = judge(condition.args, facts);
+    const inner = evaluate(condition.args, facts);
     return inner === undefined ? undefined : !inner;
   }
   if (condition.op !== "&&" && condition.op !== "||") return undefined;
   const decisive = condition.op === "||";
-  const sides = condition.args.map((side) => judge(side, facts));
+  const sides = condition.args.map((side) => evaluate(side, facts));
   if (sides.includes(decisive)) return decisive;
   return sides.includes(undefined) ? undefined : !decisive;
 }

@@ -17,7 +17,7 @@ export function recordCheck(command: Command<"record-check">, run: OpenRun, prog
   const { phase } = run;
   if (phase.name === "between" || phase.step !== command.step) return nothing;
   const poll = command.watched && ({ ...command, type: "record-poll", outcome: command.watched } as const);
-  if (poll !== undefined && judgePoll(poll, run, program).done) return recordPoll(poll, run, program);
+  if (poll !== undefined && evaluatePoll(poll, run, program).done) return recordPoll(poll, run, program);
   const guard = guardOf(phase);
   if (guard !== undefined) return recordGuard(command, run, guard, program);
   if (phase.name !== "checking") return nothing;
@@ -35,7 +35,7 @@ function recordStep(command: Command<"record-check">, run: OpenRun, program: Pro
     return happened(...fail(run, { step, failure: outcome.failure, at, program }));
   }
   const compiled = stepProgram(program, step);
-  const judged = attemptEvaluation(() => {
+  const evaluation = attemptEvaluation(() => {
     const scope = { ...valuesAt(run, step, at), result: outcome.value };
     const holds = compiled.condition(scope);
     return {
@@ -44,9 +44,9 @@ function recordStep(command: Command<"record-check">, run: OpenRun, program: Pro
       otherwise: holds ? { text: "" } : messageOf(compiled, scope),
     };
   });
-  if (!judged.ok && judged.isLater) return plan(`Would be compared; ${judged.failure.message}.`);
-  if (!judged.ok) return happened(...fail(run, { step, failure: judged.failure, at, program }));
-  const { holds, text: shown, annotations, otherwise } = judged.value;
+  if (!evaluation.ok && evaluation.isLater) return plan(`Would be compared; ${evaluation.failure.message}.`);
+  if (!evaluation.ok) return happened(...fail(run, { step, failure: evaluation.failure, at, program }));
+  const { holds, text: shown, annotations, otherwise } = evaluation.value;
   if (!holds && later !== undefined) return plan(`${later}; now: ${shown}`, annotations);
   const text = leftOutChange(run) ? `As things are now: ${shown}` : shown;
   const ending = { step, result: outcome.value, text, annotations, at };
@@ -67,10 +67,10 @@ function describeRealRun(run: OpenRun, step: string): string | undefined {
 export function recordPoll(command: Command<"record-poll">, run: OpenRun, program: Program): Decision {
   const { phase } = run;
   if ((phase.name !== "waiting" && phase.name !== "manual") || phase.step !== command.step) return nothing;
-  const judged = judgePoll(command, run, program);
+  const evaluation = evaluatePoll(command, run, program);
   const { step, at } = command;
-  const { result, text, annotations } = judged;
-  if (judged.done) {
+  const { result, text, annotations } = evaluation;
+  if (evaluation.done) {
     const shown =
       phase.name === "manual" ? { text: `seen by ${phase.watch?.call.name ?? "the run"}` } : { text, annotations };
     return happened(...succeed(run, { step, result, ...shown, at }, program));
@@ -78,7 +78,7 @@ export function recordPoll(command: Command<"record-poll">, run: OpenRun, progra
   if (phase.name === "waiting" && command.at >= phase.deadline)
     return happened(...timeOut({ ...phase, progress: text, annotations }, run, { at, program }));
   // Progress such as "0 of 3 key shares" would ask for what is withdrawn.
-  return judged.text === phase.progress || isWithdrawn(phase)
+  return evaluation.text === phase.progress || isWithdrawn(phase)
     ? nothing
     : happened({ type: "Polled", at, step, progress: text, annotations });
 }
@@ -134,17 +134,17 @@ function unexpected(
   return followedBy(run, events, (state) => advance(state, at, program));
 }
 
-type Judged = Message & { readonly done: boolean; readonly result: Values };
+type PollEvaluation = Message & { readonly done: boolean; readonly result: Values };
 
-function judgePoll(command: Command<"record-poll">, run: OpenRun, program: Program): Judged {
+function evaluatePoll(command: Command<"record-poll">, run: OpenRun, program: Program): PollEvaluation {
   const { outcome } = command;
   if (!outcome.ok) return { done: false, result: {}, text: outcome.failure.message };
   const compiled = stepProgram(program, command.step);
-  const judged = attemptEvaluation(() => {
+  const evaluation = attemptEvaluation(() => {
     const scope = { ...valuesAt(run, command.step, command.at), result: outcome.value };
     const done = compiled.watch === undefined ? compiled.condition(scope) : compiled.watch.until(scope);
     return { done, ...resultMessage(compiled, scope) };
   });
-  if (!judged.ok) return { done: false, result: {}, text: judged.failure.message };
-  return { ...judged.value, result: outcome.value };
+  if (!evaluation.ok) return { done: false, result: {}, text: evaluation.failure.message };
+  return { ...evaluation.value, result: outcome.value };
 }

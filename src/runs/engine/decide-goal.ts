@@ -32,7 +32,7 @@ export function recordGoal(
     return retryable && (isEarly || at < goal.since + RETRY_FOR_MS) ? nothing : stop(notVerified(message, at));
   }
   const result = outcome.value;
-  const judged = attemptEvaluation(() => {
+  const evaluation = attemptEvaluation(() => {
     const compiled = stepProgram(program, step);
     const scope = { ...valuesAt(withResult(run, goal.deferred), step, at), result };
     const holds = compiled.condition(scope);
@@ -41,8 +41,8 @@ export function recordGoal(
     if (holds && doubt.text !== "") return { holds: false, verdict: "Not verified", ...doubt };
     return { holds, verdict: "Not fixed", ...resultMessage(compiled, scope, holds) };
   });
-  if (!judged.ok) return stop(notVerified(judged.failure.message, at));
-  const { holds, verdict, text, annotations } = judged.value;
+  if (!evaluation.ok) return stop(notVerified(evaluation.failure.message, at));
+  const { holds, verdict, text, annotations } = evaluation.value;
   if (!holds && isEarly) return nothing;
   const read = { type: "StepSucceeded", at, step, result, text, by: undefined } as const;
   if (holds)

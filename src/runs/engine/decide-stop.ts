@@ -21,23 +21,23 @@ export function decideStop(command: RunCommand, run: OpenRun, program: Program):
   if (watch === undefined) return undefined;
   if (type === "record-check")
     return !outcome.ok && outcome.failure.retryable && at < watch.askedAt + PATIENCE_MS ? nothing : undefined;
-  const judged = judge(command, run, at, program);
-  return judged.ok ? happened(...judged.value) : nothing;
+  const evaluation = evaluateStop(command, run, at, program);
+  return evaluation.ok ? happened(...evaluation.value) : nothing;
 }
 
 /** SAFETY: an approved call leaves only if each stop condition was just read as false, or people have skipped it. */
 function beforeCall(command: Command<"record-preconditions">, run: OpenRun, program: Program): Decision | undefined {
   for (const reading of command.stops ?? []) {
-    const judged = judge(reading, run, command.at, program);
-    if (judged.ok && judged.value.length > 0) return happened(...judged.value);
+    const evaluation = evaluateStop(reading, run, command.at, program);
+    if (evaluation.ok && evaluation.value.length > 0) return happened(...evaluation.value);
     const isWaived = run.steps.some(({ id, status }) => id === reading.step && status === "skipped");
-    if (!judged.ok && !isWaived) return recordPreconditions({ ...command, outcome: judged }, run, program);
+    if (!evaluation.ok && !isWaived) return recordPreconditions({ ...command, outcome: evaluation }, run, program);
   }
   return undefined;
 }
 
 /** Gives the events that stop the run, and none while it may go on. */
-function judge(
+function evaluateStop(
   { step, outcome }: StopReading,
   run: OpenRun,
   at: Timestamp,

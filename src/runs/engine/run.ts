@@ -22,7 +22,7 @@ export type Origin = {
 /** A check or an action with its inputs evaluated: exactly what will be called. */
 export type ResolvedCall = { readonly name: string; readonly with: Values };
 
-/** A condition for a call, with the value by which it was judged. */
+/** A condition for a call, with the value by which it was evaluated. */
 export type PreconditionValue = {
   readonly name: string;
   readonly ok: boolean;

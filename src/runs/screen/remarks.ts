@@ -50,7 +50,8 @@ function isWorthShowing(run: AnyRun, record: StepRecord, step: Step): boolean {
   if (!("check" in step)) return kind !== "wait";
   // A runbook cannot speak for the steps that a team has added to it.
   if (foldsChecks(run, id) && marksOf(step).addedAt === undefined) return false;
-  // Nothing has judged a reading, and a sentence with a condition of its own may warn although the check has passed.
+  // A reading without `expect` was never evaluated, and a sentence with a condition of its own may warn although the
+  // check has passed.
   return step.expect === undefined || /"when":|\$\{[^}]* \? /u.test(JSON.stringify(step.shows ?? ""));
 }
 

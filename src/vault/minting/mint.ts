@@ -38,7 +38,7 @@ export async function logIn(transport: VaultTransport, config: LoginConfig, opti
 const LONGEST_LOGIN_MS = 3_600_000;
 
 /** Says what is wrong with a login's TTL; undefined if it is short enough. */
-export function judgeLogin({ ttlMs }: Login): string | undefined {
+export function checkLoginTtl({ ttlMs }: Login): string | undefined {
   if (ttlMs > 0 && ttlMs <= LONGEST_LOGIN_MS) return undefined;
   const life = ttlMs === 0 ? "forever" : `for ${formatDuration(ttlMs)}`;
   return `the login's own token lives ${life}, at most ${formatDuration(LONGEST_LOGIN_MS)} is accepted`;
@@ -85,7 +85,7 @@ const MintAnswer = z.object({
 
 /**
  * `POST auth/token/create/<role>` (`update`), without retries. The token is a child of the login, so revoking the login
- * revokes it too. THE CALLER MUST CHECK THE RESULT with `judgeGrant`.
+ * revokes it too. THE CALLER MUST CHECK THE RESULT with `checkGrant`.
  */
 export async function mintToken(
   transport: VaultTransport,
@@ -132,7 +132,7 @@ function bodyOf({ policy, ttlMs, run, step, isSingleUse }: MintRequest) {
  * Lists what is wrong with a minted token: anything beyond what was asked for, and a policy that does not exist. A
  * shorter TTL is fine, because Vault's own limits may cut it.
  */
-export function judgeGrant(asked: AskedToken, given: GivenToken): readonly string[] {
+export function checkGrant(asked: AskedToken, given: GivenToken): readonly string[] {
   const { role, policy } = asked;
   const others = given.policies.filter((name) => name !== policy);
   const settings = `auth/token/roles/${role}`;

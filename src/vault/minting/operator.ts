@@ -8,7 +8,7 @@ import type { CallOptions, VaultTransport } from "../call.ts";
 import type { Operator, OperatorCall, OperatorEnd, OperatorSession, VaultCluster } from "../cluster.ts";
 import type { LoginDependencies, TokenConfig } from "../cluster-tokens.ts";
 import { chooseNode, loginPath, type ReadSecret } from "../login/token-api.ts";
-import { judgeGrant, judgeLogin, logIn, mintToken, type Login } from "./mint.ts";
+import { checkGrant, checkLoginTtl, logIn, mintToken, type Login } from "./mint.ts";
 import { endCredential, type Ended } from "./revoke.ts";
 import { sessionCluster } from "./session-cluster.ts";
 
@@ -176,7 +176,7 @@ class Minting {
       isSingleUse,
       namespace: this.#namespace,
     };
-    const tooLong = judgeLogin(login);
+    const tooLong = checkLoginTtl(login);
     if (tooLong !== undefined) throw await this.#refuse([tooLong], login.token);
     const given = await mintToken(transport, login.token, asked, limits).catch(async (error: unknown) => {
       // A token may have been minted all the same. Revoking the login revokes it too.
@@ -184,7 +184,7 @@ class Minting {
     });
     const diesAt = given.ttlMs === 0 ? Infinity : clock.now() + given.ttlMs;
     this.#diesAt = given.orphan ? diesAt : Math.min(this.#diesAt, diesAt);
-    const wrong = judgeGrant(asked, given);
+    const wrong = checkGrant(asked, given);
     if (wrong.length > 0) throw await this.#refuse(wrong, login.token, given.token);
     this.#logger.info("minted a token for one call", { ...this.#facts(), seconds: given.ttlMs / 1000 });
     return given.token;

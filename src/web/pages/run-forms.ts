@@ -16,7 +16,7 @@ import { inline } from "./text.ts";
 /** Why a form was refused, and what was typed into it, without secrets. */
 export type Refusal = { readonly why: string; readonly typed: Readonly<Record<string, string>> };
 
-/** What decides which forms a run's page offers. It is a courtesy: the engine judges every request anew. */
+/** Decides which forms a run's page offers. This is only a convenience: the engine validates every request itself. */
 export type Offer = {
   readonly now: Timestamp;
   /** Undefined if the visitor is not signed in. */

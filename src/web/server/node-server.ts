@@ -101,7 +101,7 @@ function refusalOf(socket: TLSSocket, { clientAuth, allowedSans }: WebTls): stri
 export type ClientVerdict = "named" | "other-name" | "no-certificate" | "unverified";
 
 /** Whether the client of a connection has proved one of these names with its certificate. */
-export function judgeClient(socket: Socket, tls: WebTls | undefined, names: readonly string[]): ClientVerdict {
+export function verifyClient(socket: Socket, tls: WebTls | undefined, names: readonly string[]): ClientVerdict {
   if (tls === undefined || !verifies(tls.clientAuth) || !(socket instanceof TLSSocket)) return "unverified";
   const certificate = socket.getPeerX509Certificate();
   if (certificate === undefined) return "no-certificate";

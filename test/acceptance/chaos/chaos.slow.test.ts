@@ -43,7 +43,7 @@ describeWith(["postgresql"], "two processes on PostgreSQL, killed again and agai
       await using town = await createTown(postgresql, vault);
       await town.untilKilled(KILLS);
       await town.untilAllEnded();
-      const result = await town.judge();
+      const result = await town.evaluate();
       process.stdout.write(`${town.summary()}\n`);
       expect(result).toEqual({
         repeated: [],
@@ -67,7 +67,7 @@ type Verdict = Readonly<
 type Town = AsyncDisposable & {
   readonly untilKilled: (kills: number) => Promise<void>;
   readonly untilAllEnded: () => Promise<void>;
-  readonly judge: () => Promise<Verdict>;
+  readonly evaluate: () => Promise<Verdict>;
   readonly kills: () => number;
   readonly deathsInCalls: () => number;
   readonly summary: () => string;
@@ -96,7 +96,7 @@ async function createTown(postgresql: RunningPostgresql, vault: CountingVault): 
   return {
     untilKilled: async (kills) => await state.untilKilled(kills),
     untilAllEnded: async () => await state.untilAllEnded(),
-    judge: async () => await state.judge(),
+    evaluate: async () => await state.evaluate(),
     kills: () => state.kills,
     deathsInCalls: () => state.deathsInCalls,
     summary: () => state.summary(),
@@ -261,7 +261,7 @@ class TownState {
     }
   }
 
-  async judge(): Promise<Verdict> {
+  async evaluate(): Promise<Verdict> {
     const { store, vault } = this.#parts;
     const listed = await store.runs.list({ limit: 10_000 });
     const verdict = {

@@ -153,7 +153,7 @@ describe("exec.run", () => {
     { name: "anything else", ends: { exitCode: 1 }, verdict: "unknown" },
     { name: "0, but too late", ends: { exitCode: 0, timedOut: true }, verdict: "unknown" },
     { name: "a signal", ends: { exitCode: -1, endedBy: "SIGKILL" }, verdict: "unknown" },
-  ])("has its effect judged by the exit code of verify: $name", async ({ ends, verdict }) => {
+  ])("has its effect decided by the exit code of verify: $name", async ({ ends, verdict }) => {
     const held = world({}, ends);
     expect(await ask(held).probe(well())).toMatchObject({ verdict });
     expect(held.ran).toEqual([["/usr/bin/is-up", "vault-2"]]);

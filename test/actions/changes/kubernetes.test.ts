@@ -139,7 +139,7 @@ describe.each([
   const led = () => createFakeCluster(["standby", "standby", "active"]);
   const input = { node: "server-2", uid };
 
-  it("judges it as that node", async () => {
+  it("evaluates it as that node", async () => {
     expect(await ask(name, input).broken(led())).toEqual([fact]);
     expect(await ask(name, input).facts(led())).toEqual(await ask(name, { node: "vault-2", uid }).facts(led()));
   });

@@ -16,7 +16,7 @@ describe("vault.rate-limit-quota-set", () => {
     { name: "a path and every path", input: { global: true }, ok: false, says: "use only one of them" },
   ];
 
-  it.each(scopes)("judges $name before it calls", async ({ input, ok, says }) => {
+  it.each(scopes)("evaluates $name before it calls", async ({ input, ok, says }) => {
     const asked = askAction("vault.rate-limit-quota-set", { ...INPUT, ...input });
     const fake = well();
     expect(await asked.fact(fake, "scope")).toMatchObject({ ok, text: expect.stringContaining(says) });

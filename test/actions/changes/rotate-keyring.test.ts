@@ -9,7 +9,7 @@ const withTerm = (term: number): FakeCluster =>
   changed(well(), (fake) => void fake.answers.set("sys/key-status", { data: { term, install_time: "" } }));
 
 describe("vault.rotate-keyring", () => {
-  it("holds what it is judged by: the term in use and no ceremony", async () => {
+  it("has the current term and the absence of a ceremony as preconditions", async () => {
     expect((await rotate.facts(well())).map(({ name, ok, value }) => ({ name, ok, value }))).toEqual([
       { name: "identity", ok: true, value: "c1a1" },
       { name: "leader", ok: true, value: "vault-0" },

@@ -108,7 +108,7 @@ describe("probing vault.step-down", () => {
     },
   ];
 
-  it.each(times)("judges a node that leads and $name", async ({ at, now, verdict }) => {
+  it.each(times)("evaluates a node that leads and $name", async ({ at, now, verdict }) => {
     expect(await stepDown.probe(well(), { at, now })).toMatchObject({ verdict });
   });
 

@@ -4,7 +4,7 @@ import { raftConfiguration } from "../../../src/actions/checks/raft-configuratio
 import { contextOf } from "../../contracts/action.contract.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 
-describe("autopilot's judgement", () => {
+describe("autopilot's state", () => {
   it("calls nodes by their configured names, and strangers by their raft ids", async () => {
     const fake = createFakeCluster(["active", "standby", "unreachable"]);
     fake.node("vault-2").configuredId = "somebody-else";

@@ -3,7 +3,7 @@ import { mountStatus } from "../../../src/actions/checks/mount-status.ts";
 import { oldestRequests } from "../../../src/actions/checks/oldest-requests.ts";
 import { certificateWithDates } from "../../../src/sandbox/vault/der.ts";
 import { policyRuleOf } from "../../../src/vault/answer-failure.ts";
-import { judgePolicy } from "../../contracts/judge-policy.ts";
+import { evaluatePolicy } from "../../contracts/evaluate-policy.ts";
 import { DAY, failure, pki } from "../../diagnosis/clients/fake-vault.ts";
 import { NOW } from "../../diagnosis/seen.ts";
 
@@ -31,7 +31,7 @@ async function run(check, mount, more) {
   };
   const context = { cluster: { activeNode: async () => node }, clock: { now: () => NOW }, signal: AbortSignal.any([]) };
   const result = await check.read(context, { mount });
-  return { ...result, uncovered: judgePolicy(check.policy, asked).uncovered };
+  return { ...result, uncovered: evaluatePolicy(check.policy, asked).uncovered };
 }
 
 describe("vault.mount-status", () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { survivors } from "../../../src/actions/checks/survivors.ts";
 import { contextOf } from "../../contracts/action.contract.ts";
-import { judged } from "../../diagnosis/seen.ts";
+import { evaluateSketch } from "../../diagnosis/seen.ts";
 import { createFakeCluster, type FakeState } from "../fake-cluster.ts";
 
 const peer = (id: string, address: string) => ({ id, address, non_voter: false });
@@ -40,7 +40,7 @@ describe("vault.survivors", () => {
     const context = contextOf(createFakeCluster(["sealed", "unreachable", "unreachable"]));
     const member = { id: "raft-0", node: "vault-0", address: "vault-0.example:8201", voter: true };
     const members = { value: [{ ...member, leader: false, healthy: true, lastContactMs: 0 }], at: -300_000 };
-    const diagnose = async () => ({ ...judged({ only: [] }), members });
+    const diagnose = async () => ({ ...evaluateSketch({ only: [] }), members });
     const answer = await survivors.read({ ...context, services: { ...context.services, diagnose } }, {});
     expect(answer).toMatchObject({ complete: true, members_minutes: 5 });
     expect(JSON.parse(answer["peers_json"] as string)).toEqual([peer("raft-0", "vault-0.example:8201")]);

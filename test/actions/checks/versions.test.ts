@@ -93,7 +93,7 @@ describe("the versions of the nodes", () => {
       target: "1.21.2",
       gives: { nodes: [], oldest: "", newest: "", skew: false, target_newer: false, target_older: false },
     },
-  ])("are judged when $name", async ({ told: reported, target, gives }) => {
+  ])("are evaluated when $name", async ({ told: reported, target, gives }) => {
     const input = target === undefined ? {} : { target };
     expect(await versions.read(contextOfVersions(reported), input)).toMatchObject(gives);
   });

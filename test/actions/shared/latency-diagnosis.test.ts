@@ -400,7 +400,7 @@ describe("the diagnosis of slow requests", () => {
     expect(diagnose(measured({}, { worked: "unanswered", own: HANGING, followers: [] })).local).toBe(false);
   });
 
-  it.each([0, 1, 2, 3])("judges the same facts the same, whatever their order (%i)", (turn) => {
+  it.each([0, 1, 2, 3])("evaluates the same facts the same, whatever their order (%i)", (turn) => {
     const own = { health: { ms: [2, 900, 3], unanswered: 0 }, read: { ms: [4, 5, 900], unanswered: 0 } };
     const turned = { ...own, read: { ...own.read, ms: [...own.read.ms.slice(turn), ...own.read.ms.slice(0, turn)] } };
     expect(diagnose(measured({}, { own: turned })).cause).toBe("healthy");

@@ -19,12 +19,12 @@ describe("asking a simulated cluster what the token for actions may do", () => {
   it.each([
     { name: "a token with the line", rules: [CALL], ok: true, value: "permitted" },
     { name: "a token without it", rules: [OTHER], ok: false, value: "missing" },
-  ])("judges $name", async ({ rules, ok, value }) => {
+  ])("evaluates $name", async ({ rules, ok, value }) => {
     await using server = await startSimulatedCluster({ clock: { now: () => Date.now() } });
     server.policy("s.operate", rules);
     const [node] = server.nodes;
     if (node === undefined) throw new Error("no node was started");
-    expect(await judge({ name: "prod", nodes: [node], tls: {} }, "s.operate")).toMatchObject({ ok, value });
+    expect(await evaluate({ name: "prod", nodes: [node], tls: {} }, "s.operate")).toMatchObject({ ok, value });
   });
 });
 
@@ -47,7 +47,7 @@ describe("asking a cluster that mints", () => {
   });
 });
 
-describe("judging what nobody can be asked about", () => {
+describe("permissions that cannot be queried", () => {
   const { cluster } = createFakeCluster(["sealed"]);
   const withKind = (kind: Operator["kind"]) => contextOf({ ...cluster, operator: fakeOperator(() => cluster, kind) });
 
@@ -121,10 +121,10 @@ describeWith(["openbao", "openssl"], "asking a real cluster what the token for a
     },
   ];
 
-  it.each(tokens)("judges a token $name", async ({ token, ok, value }) => {
+  it.each(tokens)("evaluates a token $name", async ({ token, ok, value }) => {
     const nodes = server.nodes.map(({ name, address }) => ({ name, address }));
     const address = { name: "prod", nodes, tls: { caFile: server.caFile } };
-    expect(await judge(address, await token())).toMatchObject({ name: "permitted", ok, value });
+    expect(await evaluate(address, await token())).toMatchObject({ name: "permitted", ok, value });
   });
 });
 
@@ -132,7 +132,7 @@ function contextOf(cluster: VaultCluster): ActionContext {
   return { cluster, clock: { now: () => 0 }, signal: new AbortController().signal, services: {} };
 }
 
-async function judge(address: Omit<ClusterAddress, "product">, token: string | undefined): Promise<Precondition> {
+async function evaluate(address: Omit<ClusterAddress, "product">, token: string | undefined): Promise<Precondition> {
   const cluster = createVaultCluster(
     { ...address, product: "auto", ...(token === undefined ? {} : { operatorToken: { env: "OPERATE" } }) },
     { identityMemory: { load: () => undefined, save: () => {} }, env: token === undefined ? {} : { OPERATE: token } },

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { remedyPrecondition } from "../../../src/actions/shared/preconditions.ts";
 import { contextOf } from "../../contracts/action.contract.ts";
-import { judged } from "../../diagnosis/seen.ts";
+import { evaluateSketch } from "../../diagnosis/seen.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 
 const WRITES = { leader: "vault-0", begun: 9, ended: 4, begunAtLastEnd: 4, waitingSince: 0 };
@@ -9,7 +9,7 @@ const WRITES = { leader: "vault-0", begun: 9, ended: 4, begunAtLastEnd: 4, waiti
 describe("a remedy", () => {
   const context = {
     ...contextOf(createFakeCluster(["active", "standby", "standby"])),
-    services: { diagnose: async () => await Promise.resolve(judged({ facts: { writes: WRITES } })) },
+    services: { diagnose: async () => await Promise.resolve(evaluateSketch({ facts: { writes: WRITES } })) },
   };
 
   it("is refused while a problem at the node forbids it, with the sentence and the reason", async () => {

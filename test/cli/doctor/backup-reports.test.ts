@@ -13,7 +13,7 @@ describe("doctor, on a place that only reports", () => {
   ] as const)("warns of a job that is $reason while its last success is still recent", ({ reason, advice }) => {
     const value = listingOfReport({ lastSuccess: NOW - 3_600_000, trouble: { reason, text: "its trouble" } });
 
-    const verdicts = backups.judge(exam({ backups: [{ config, listing: { value } }] }));
+    const verdicts = backups.evaluate(exam({ backups: [{ config, listing: { value } }] }));
 
     expect(verdicts).toMatchObject([
       { level: "warning", seen: "job reports a success 1h ago (no file was seen); its trouble" },

@@ -15,7 +15,7 @@ function said(listing: Partial<VerifiedListing>, drills: readonly LastDrill[] = 
     listing: { value: { ...EMPTY, objects: 1, newest, ...listing } },
     lastDrill,
   }));
-  const verdicts = backups.judge(exam({ backups: places, config: { restoreDrill: { every } } }));
+  const verdicts = backups.evaluate(exam({ backups: places, config: { restoreDrill: { every } } }));
   return verdicts.map(({ level, seen, fix }) => `${level}: ${seen}${fix === undefined ? "" : ` → ${fix}`}`);
 }
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { stringify } from "yaml";
 import { systemClock } from "../../../src/app/system.ts";
-import { judgeChain } from "../../../src/cli/doctor/chain/judge-chain.ts";
+import { checkAlertChain } from "../../../src/cli/doctor/chain/check-chain.ts";
 import { Config } from "../../../src/config/schema.ts";
 import { startSlackStandIn } from "../../../src/demo/slack/stand-in.ts";
 import { startIssuer } from "../../people/identity/issuer.ts";
@@ -10,10 +10,10 @@ import { json, startRawServer } from "../../vault/raw-server.ts";
 const env = { KEY: "canary" };
 const token = { env: "KEY" };
 
-async function judge(sections, testAlert = false) {
+async function evaluate(sections, testAlert = false) {
   const config = Config.parse({ clusters: [{ name: "prod" }], store: { path: "/not/there.db" }, ...sections });
   const wanted = testAlert ? { report: () => {}, signal: new AbortController().signal } : undefined;
-  const verdicts = await judgeChain(config, { env, clusters: ["prod"], testAlert: wanted });
+  const verdicts = await checkAlertChain(config, { env, clusters: ["prod"], testAlert: wanted });
   return verdicts.map(({ level, rule, seen, fix }) => `${level} ${rule}: ${seen}${fix ? ` → ${fix}` : ""}`);
 }
 
@@ -25,7 +25,7 @@ async function stoppedAddress() {
 }
 
 it("says nothing of what is not configured", async () => {
-  expect(await judge({})).toEqual([]);
+  expect(await evaluate({})).toEqual([]);
 });
 
 it("has one problem for each service that is stopped", async () => {
@@ -41,7 +41,7 @@ it("has one problem for each service that is stopped", async () => {
       people: [{ name: "a", slack: "U1" }],
     },
   };
-  expect(await judge(sections, true)).toEqual(
+  expect(await evaluate(sections, true)).toEqual(
     ["prometheus", "silences", "slack", "oidc", "on-call"].map((rule) => expect.stringMatching(`^problem ${rule}: `)),
   );
 });
@@ -55,14 +55,14 @@ it("names the channel that Slack does not know", async () => {
     clock: systemClock,
   });
   const section = { mode: "http", botToken: token, signingSecret: token, channel: "C0OTHER", apiUrl: slack.apiUrl };
-  expect(await judge({ slack: section, externalUrl: "https://s.example" })).toEqual(
+  expect(await evaluate({ slack: section, externalUrl: "https://s.example" })).toEqual(
     matching(/^problem slack: channel C0OTHER: .*no such channel/u),
   );
 });
 
 it("accepts an issuer only under its own name", async () => {
   await using issuer = await startIssuer();
-  const at = async (address) => await judge({ access: { oidc: { issuer: address, audience: "a" } } });
+  const at = async (address) => await evaluate({ access: { oidc: { issuer: address, audience: "a" } } });
   expect(await at(issuer.address)).toEqual(matching(/^ok oidc/u));
   expect(await at(`${issuer.address}/`)).toEqual(matching(/^problem oidc: .*names the issuer/u));
 });
@@ -76,7 +76,7 @@ it.each([
     json(200, { oncalls: emails.map((email) => ({ user: { email }, schedule: { id: "P1" } })) }),
   );
   const groups = [{ name: "rota", onCall: { service: "pagerduty", schedule: "P1", url: server.address, token } }];
-  expect(await judge({ access: { groups, people: [{ name: "bob", email: "bob@example.com" }] } })).toEqual(
+  expect(await evaluate({ access: { groups, people: [{ name: "bob", email: "bob@example.com" }] } })).toEqual(
     matching(says),
   );
 });
@@ -89,7 +89,7 @@ it.each([
   await using mimir = await startRawServer((response, request) =>
     (request.url.endsWith("/query") ? json(200, { status: "success", data }) : json(404, {}))(response, request),
   );
-  expect(await judge({ prometheus: { url: mimir.address } })).toEqual(matching(says, /^ok .*rules not checked/u));
+  expect(await evaluate({ prometheus: { url: mimir.address } })).toEqual(matching(says, /^ok .*rules not checked/u));
 });
 
 describe("an Alertmanager that hides its URLs", () => {
@@ -142,7 +142,7 @@ describe("an Alertmanager that hides its URLs", () => {
     await using server = await startRawServer((response, request) =>
       json(200, request.url.endsWith("status") ? status : [])(response, request),
     );
-    const lines = await judge({ alertmanager: { token, api: { urls: [server.address], ...api } } }, true);
+    const lines = await evaluate({ alertmanager: { token, api: { urls: [server.address], ...api } } }, true);
     expect(lines).toEqual(matching(/^ok silences/u, ...says));
     expect(server.received.filter(({ method }) => method === "POST")).toEqual([]);
   });
@@ -155,7 +155,7 @@ it("warns of personal tokens that have expired or will soon", async () => {
     tokenExpires: new Date(Date.now() + days * 86_400_000).toISOString(),
   }));
 
-  expect(await judge({ access: { people: [...people, { name: "never", token }] } })).toEqual(
+  expect(await evaluate({ access: { people: [...people, { name: "never", token }] } })).toEqual(
     matching(/^warning sign-in: .*expired/u, /^warning sign-in: .*expires/u, /^ok sign-in/u),
   );
 });

@@ -1,7 +1,7 @@
 import type { ClusterExam, NodeExam, Outcome, TokenExam } from "../../../src/cli/doctor/examine.ts";
 import { Backup } from "../../../src/config/sections/backup/backup.ts";
 import { Cluster } from "../../../src/config/sections/cluster.ts";
-import { judge, type Judgement } from "../../../src/diagnosis/judge.ts";
+import { evaluateCluster, type Evaluation } from "../../../src/diagnosis/evaluate.ts";
 import type { NodeProbe } from "../../../src/diagnosis/probe-nodes.ts";
 import type { Problem } from "../../../src/diagnosis/problem.ts";
 import type { NativeSample } from "../../../src/diagnosis/reads.ts";
@@ -110,8 +110,8 @@ export function tokenExam(changes: Partial<TokenExam> = {}): TokenExam {
 }
 
 /** What these problems say of a cluster; without any, that all is well. */
-export function judgement(sketch: Sketch = {}, ...problems: readonly Problem[]): Judgement {
-  return judge(problems, seen(sketch), undefined).judgement;
+export function evaluation(sketch: Sketch = {}, ...problems: readonly Problem[]): Evaluation {
+  return evaluateCluster(problems, seen(sketch), undefined).evaluation;
 }
 
 /** A cluster of three nodes without fault, with changes; `config` changes its configuration. */
@@ -123,7 +123,7 @@ export function exam(changes: Partial<Omit<ClusterExam, "config">> & { readonly 
   return {
     at: NOW,
     product: "openbao",
-    judgement: judgement({ nodes: Object.fromEntries(views) }),
+    evaluation: evaluation({ nodes: Object.fromEntries(views) }),
     nodes,
     active:
       active === undefined

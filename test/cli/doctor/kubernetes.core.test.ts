@@ -2,7 +2,7 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it } from "@jest/globals";
 import { parseAllDocuments, stringify } from "yaml";
-import { judgeKubernetes } from "../../../src/cli/doctor/kubernetes.ts";
+import { checkKubernetes } from "../../../src/cli/doctor/kubernetes.ts";
 import { settingsOf } from "../../acceptance/night-world.ts";
 import { createFakeKubernetes, type FakeKubernetes } from "../../actions/fake-kubernetes.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
@@ -32,7 +32,7 @@ describe("sealwatch doctor, with kubernetes", () => {
     ["warning", "deletes its data", { deletesClaimsWhenScaled: true }],
     ["warning", "Flux may start the pods again", { managers: ["Flux"], settings: { selfHealing: [] } }],
   ])("says %s: %s", async (level, seen, given) => {
-    const verdicts = await judgeKubernetes(createFakeKubernetes(given).workload, ["vault-0"], await settings);
+    const verdicts = await checkKubernetes(createFakeKubernetes(given).workload, ["vault-0"], await settings);
     expect(verdicts).toMatchObject([{ level, seen: expect.stringContaining(seen) }]);
   });
 });

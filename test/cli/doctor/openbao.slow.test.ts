@@ -96,7 +96,7 @@ describeWith(["openbao", "openssl"], "sealwatch doctor on a real OpenBao", () =>
     ]);
   });
 
-  it("finds a frozen node and a sealed one, and judges the rest", async () => {
+  it("finds a frozen node and a sealed one, and evaluates the rest", async () => {
     const token = await tokenWith(await policy());
     const active = await bao.activeNode();
     const [first] = bao.nodes.filter(({ name }) => name !== active.name);

@@ -21,7 +21,7 @@ describeWith(["openbao"], "sealwatch doctor on a real OpenBao that mints", () =>
     await world[Symbol.asyncDispose]();
   });
 
-  const judge = async (): Promise<readonly Verdict[]> => {
+  const evaluate = async (): Promise<readonly Verdict[]> => {
     const [config] = world.settings.config.clusters;
     if (config === undefined) throw new Error("no cluster is configured");
     const exam = await examineCluster({
@@ -35,12 +35,12 @@ describeWith(["openbao"], "sealwatch doctor on a real OpenBao that mints", () =>
       timers: systemTimers,
       onSlow: () => {},
     });
-    return operator.judge({ ...exam, backups: [] });
+    return operator.evaluate({ ...exam, backups: [] });
   };
 
   it("mints and revokes for every action in use, with what sealwatch prints and nothing more", async () => {
     const minting = [...actions.values()].filter(({ grants }) => grants.length > 0);
-    expect(await judge()).toEqual([
+    expect(await evaluate()).toEqual([
       { level: "ok", seen: `a token was minted and revoked for each of ${minting.length} actions in use` },
     ]);
     for (const token of world.tokens()) expect(await world.withToken(token, "GET", "sys/internal/ui/mounts")).toBe(403);
@@ -48,7 +48,7 @@ describeWith(["openbao"], "sealwatch doctor on a real OpenBao that mints", () =>
 
   it("names the one policy that is missing", async () => {
     await world.asRoot("DELETE", "sys/policies/acl/sealwatch-vault-step-down");
-    expect(await judge()).toEqual([
+    expect(await evaluate()).toEqual([
       {
         level: "problem",
         seen: expect.stringContaining("vault.step-down: Vault has no policy sealwatch-vault-step-down"),
@@ -60,7 +60,7 @@ describeWith(["openbao"], "sealwatch doctor on a real OpenBao that mints", () =>
 
   it("says once what is wrong with the role for all", async () => {
     await world.asRoot("DELETE", "auth/token/roles/sealwatch-operator");
-    expect(await judge()).toEqual([
+    expect(await evaluate()).toEqual([
       {
         level: "problem",
         seen: expect.stringMatching(

@@ -11,9 +11,9 @@ import { defineProblem, type Problem } from "../../../src/diagnosis/problem.ts";
 import { hangingLeader } from "../../../src/diagnosis/problems/hanging-leader.ts";
 import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
 import { silentNode } from "../../../src/diagnosis/problems/silent-node.ts";
-import { judged, newProblem } from "../../diagnosis/seen.ts";
+import { evaluateSketch, newProblem } from "../../diagnosis/seen.ts";
 import { leader } from "../../vault/fake-node.ts";
-import { activeNode, DAY, exam, failed, judgement, node, NOW, sample, tokenExam } from "./exam.ts";
+import { activeNode, DAY, exam, failed, evaluation, node, NOW, sample, tokenExam } from "./exam.ts";
 
 const MINTING = { operator: { auth: { method: "kubernetes", role: "sealwatch-operator" } } };
 
@@ -23,10 +23,10 @@ const trial = (action: string): OperatorTrial => ({
 });
 
 /** What a rule says, one line each: `level node: seen → fix`. */
-function said(name: string, judged: ClusterExam): readonly string[] {
+function said(name: string, examined: ClusterExam): readonly string[] {
   const rule = rules.find((each) => each.name === name);
   if (rule === undefined) throw new Error(`there is no rule ${name}`);
-  return rule.judge(judged).map(({ level, node: of, seen, fix, notNow }) => {
+  return rule.evaluate(examined).map(({ level, node: of, seen, fix, notNow }) => {
     const subject = of === undefined ? "" : ` ${of}`;
     return `${level}${subject}: ${seen}${fix === undefined ? "" : ` → ${fix}`}${notNow === undefined ? "" : ` ${notNow}`}`;
   });
@@ -45,20 +45,20 @@ describe("rules", () => {
     [{ doctorRule: "clock" }, "clock", "warning"],
     [{ doctorRule: "clock", failsDoctor: true }, "clock", "problem"],
   ] as const)("report a new warning with the traits %j under %s as a %s", (traits, rule, level) => {
-    const judgement = judged({}, { problem: newProblem(traits) });
+    const evaluation = evaluateSketch({}, { problem: newProblem(traits) });
     const reported = (["problems", "clock"] as const).flatMap((each) =>
-      reportProblems({ judgement }, each).map((verdict) => [each, verdict.level]),
+      reportProblems({ evaluation }, each).map((verdict) => [each, verdict.level]),
     );
     expect(reported).toEqual([[rule, level]]);
   });
 
-  it.each(rules)("$name finds no fault in a cluster that is well, and says so", ({ judge }) => {
-    const diagnoses = judge(exam());
+  it.each(rules)("$name finds no fault in a cluster that is well, and says so", ({ evaluate }) => {
+    const diagnoses = evaluate(exam());
     expect(diagnoses.length).toBeGreaterThan(0);
     expect(diagnoses.filter(({ level }) => level !== "ok")).toEqual([]);
   });
 
-  it.each(rules)("$name can judge a cluster of which nobody answers", ({ judge }) => {
+  it.each(rules)("$name can evaluate a cluster in which no node responds", ({ evaluate }) => {
     const failure = { reason: "timeout", retryable: true, message: "cannot read sys/health: no answer; look" } as const;
     const silent = node(
       "vault-0",
@@ -75,7 +75,7 @@ describe("rules", () => {
         tokenMetrics: undefined,
       },
     );
-    expect(() => judge(exam({ nodes: [silent], token: undefined }))).not.toThrow();
+    expect(() => evaluate(exam({ nodes: [silent], token: undefined }))).not.toThrow();
   });
 });
 
@@ -111,44 +111,44 @@ const problemCalled = (name: string, severity: Problem["severity"] = "critical")
 const LIMPS =
   "vault-1: vault-1 of prod limps. (left foot) → Help it. (runbook limping) Do not restart vault-1: it would fall.";
 
-const rows: readonly { name: string; rule: string; judged: ClusterExam; expected: readonly string[] }[] = [
+const rows: readonly { name: string; rule: string; exam: ClusterExam; expected: readonly string[] }[] = [
   ...["sealed", "identity", "leader", "certificate"].map((rule) => ({
     name: "a problem of its own, which ends the program with 1 even when it is a warning elsewhere",
     rule,
-    judged: exam({ nodes: [node("vault-1")], judgement: judgement({}, problemCalled(NAMES[rule] ?? "", "warning")) }),
+    exam: exam({ nodes: [node("vault-1")], evaluation: evaluation({}, problemCalled(NAMES[rule] ?? "", "warning")) }),
     expected: [`problem ${LIMPS}`],
   })),
   {
     name: "metrics that are switched off, once for each node",
     rule: "telemetry",
-    judged: exam({
+    exam: exam({
       nodes: [activeNode(), node("vault-1", {}, { tokenMetrics: failed("disabled") })],
-      judgement: judgement({}, problemCalled("no-telemetry", "warning")),
+      evaluation: evaluation({}, problemCalled("no-telemetry", "warning")),
     }),
     expected: [`warning ${LIMPS}`],
   },
   {
     name: "a warning",
     rule: "problems",
-    judged: exam({ judgement: judgement({}, problemCalled("limping-node", "warning")) }),
+    exam: exam({ evaluation: evaluation({}, problemCalled("limping-node", "warning")) }),
     expected: [`warning ${LIMPS}`],
   },
   {
     name: "a critical problem",
     rule: "problems",
-    judged: exam({ judgement: judgement({}, problemCalled("limping-node")) }),
+    exam: exam({ evaluation: evaluation({}, problemCalled("limping-node")) }),
     expected: [`problem ${LIMPS}`],
   },
   {
     name: "what cannot be said",
     rule: "problems",
-    judged: exam({ judgement: judgement({}, { ...problemCalled("limping-node"), needs: ["members"] }) }),
+    exam: exam({ evaluation: evaluation({}, { ...problemCalled("limping-node"), needs: ["members"] }) }),
     expected: ["warning: not known: limping-node, because members was not told → try again in a moment"],
   },
   {
     name: "what is only the consequence of another problem, with its name",
     rule: "reachable",
-    judged: exam({ judgement: judgement({ nodes: { "vault-0": "silent" } }, hangingLeader, silentNode) }),
+    exam: exam({ evaluation: evaluation({ nodes: { "vault-0": "silent" } }, hangingLeader, silentNode) }),
     expected: [
       "problem vault-0: vault-0 of prod accepts connections, but times out: it is busy or hangs, or the network is slow. It still has its data. → fix its cause first: hanging-leader",
       expect.stringMatching(/^ok vault-1: standby, \S+, answers in 3 ms$/u) as unknown as string,
@@ -158,14 +158,14 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
   {
     name: "a node that does not answer, and of which no problem speaks",
     rule: "reachable",
-    judged: exam({ judgement: judgement({ only: ["vault-0"], nodes: { "vault-0": "refuses-us" } }) }),
+    exam: exam({ evaluation: evaluation({ only: ["vault-0"], nodes: { "vault-0": "refuses-us" } }) }),
     expected: ["problem vault-0: vault-0 is refuses-us → check what is listening at this address"],
   },
   {
     name: "a search that found nothing",
     rule: "reachable",
-    judged: exam({
-      judgement: judgement({ only: [] }),
+    exam: exam({
+      evaluation: evaluation({ only: [] }),
       config: { discovery: { type: "dns", name: "vault-internal" } },
     }),
     expected: ["problem: no node is known → see clusters[].discovery (dns) of prod, and any discovery errors above"],
@@ -173,7 +173,7 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
   {
     name: "a leader that is not configured",
     rule: "leader",
-    judged: exam({ judgement: judgement({ only: ["vault-1"] }) }),
+    exam: exam({ evaluation: evaluation({ only: ["vault-1"] }) }),
     expected: [
       "warning: the nodes name https://vault-0:8200 as their leader, which is not configured → list https://vault-0:8200 under clusters[].nodes if it is still running: standbys keep naming a leader after it is gone",
     ],
@@ -181,7 +181,7 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
   {
     name: "one address behind which a leader has another",
     rule: "members",
-    judged: exam({
+    exam: exam({
       nodes: [activeNode({ leader: leader({ isSelf: true, leaderAddress: "https://10.0.0.7:8200" }) })],
       token: undefined,
     }),
@@ -192,7 +192,7 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
   {
     name: "a clock of ours that is off",
     rule: "clock",
-    judged: exam({ judgement: judgement({ nodes: clocksAhead(40) }) }),
+    exam: exam({ evaluation: evaluation({ nodes: clocksAhead(40) }) }),
     expected: [
       "warning: this machine's clock is 40 s behind the nodes' → synchronise it with NTP (chronyc tracking); JWTs and certificates are validated against it",
     ],
@@ -200,13 +200,13 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
   {
     name: "another product than the configured one",
     rule: "version",
-    judged: exam({ config: { product: "openbao" } }),
+    exam: exam({ config: { product: "openbao" } }),
     expected: ["warning: the nodes answer like HashiCorp Vault → set clusters[].product of prod to vault"],
   },
   {
     name: "a server that is not configured",
     rule: "members",
-    judged: exam({ nodes: [activeNode(), node("vault-1")] }),
+    exam: exam({ nodes: [activeNode(), node("vault-1")] }),
     expected: [
       "warning: raft knows servers that are not configured: vault-2 (vault-2:8201) → list them under clusters[].nodes by their own API address, with raftNodeId if their name differs; remove from raft only what is gone for good",
     ],
@@ -214,13 +214,13 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
   {
     name: "servers whose ids are UUIDs, which their hosts tell apart",
     rule: "members",
-    judged: exam({ token: tokenExam({ raft: { value: { index: 1, servers: withUuids } } }) }),
+    exam: exam({ token: tokenExam({ raft: { value: { index: 1, servers: withUuids } } }) }),
     expected: ["ok: raft knows 3 servers, and all are configured"],
   },
   {
     name: "no token at all",
     rule: "token",
-    judged: exam({ token: undefined, config: { token: undefined } }),
+    exam: exam({ token: undefined, config: { token: undefined } }),
     expected: [
       "warning: none is configured: these collectors show nothing: leases, walk → set token or auth of cluster prod; `sealwatch policy exporter` prints its policy",
     ],
@@ -228,7 +228,7 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
   {
     name: "a token that nobody knows",
     rule: "token",
-    judged: exam({
+    exam: exam({
       token: tokenExam({ token: failed("denied", "cannot read it: the token is not valid (403); give a new one") }),
     }),
     expected: ["problem: cannot read it: the token is not valid (403) → give a new one"],
@@ -236,13 +236,13 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
   {
     name: "a lookup that fails without advice",
     rule: "token",
-    judged: exam({ token: tokenExam({ token: failed("timeout", "cannot read it: no answer in 2s") }) }),
+    exam: exam({ token: tokenExam({ token: failed("timeout", "cannot read it: no answer in 2s") }) }),
     expected: ["warning: token not checked: cannot read it: no answer in 2s → run doctor again"],
   },
   {
     name: "a login that fails",
     rule: "token",
-    judged: exam({
+    exam: exam({
       config: { token: undefined, auth: { method: "kubernetes", role: "r" } },
       token: tokenExam({ token: failed("denied", "cannot log in: refused; check the role") }),
     }),
@@ -251,7 +251,7 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
   {
     name: "a token that ends soon",
     rule: "token",
-    judged: exam({
+    exam: exam({
       token: tokenExam({
         token: {
           value: { expiresAtSeconds: 1, ttlSeconds: 3600, creationTtlSeconds: 3600, renewable: true, orphan: true },
@@ -265,7 +265,7 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
   {
     name: "a token of our own that ends soon, which is as it should be",
     rule: "token",
-    judged: exam({
+    exam: exam({
       config: { token: undefined, auth: { method: "kubernetes", role: "r" } },
       token: tokenExam({
         token: {
@@ -278,7 +278,7 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
   {
     name: "a root token",
     rule: "token",
-    judged: exam({
+    exam: exam({
       token: tokenExam({ capabilities: { value: { home: "", prefix: "", byPath: { "sys/metrics": ["root"] } } } }),
     }),
     expected: [
@@ -288,7 +288,7 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
   {
     name: "a policy that lacks a list",
     rule: "permissions",
-    judged: exam({
+    exam: exam({
       token: tokenExam({
         capabilities: { value: { home: "", prefix: "", byPath: { "sys/metrics": ["read"], "sys/list/": ["deny"] } } },
       }),
@@ -298,7 +298,7 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
   {
     name: "a policy that lacks sudo beside what it has",
     rule: "permissions",
-    judged: exam({
+    exam: exam({
       collectors: [{ name: "audit", policy: [{ path: "sys/audit", capabilities: ["read", "sudo"] }] }],
       token: tokenExam({ capabilities: { value: { home: "", prefix: "", byPath: { "sys/audit": ["read"] } } } }),
     }),
@@ -307,7 +307,7 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
   {
     name: "a pattern, by a path that it covers",
     rule: "permissions",
-    judged: exam({
+    exam: exam({
       collectors: [{ name: "backup", policy: [{ path: "sys/auto/status/*", capabilities: ["read"] }] }],
       token: tokenExam({
         capabilities: { value: { home: "", prefix: "", byPath: { "sys/auto/status/sealwatch": ["read"] } } },
@@ -318,19 +318,19 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
   {
     name: "no operator that mints: there is nothing to try",
     rule: "operator",
-    judged: exam({ config: { operatorToken: { env: "T" } } }),
+    exam: exam({ config: { operatorToken: { env: "T" } } }),
     expected: ["ok: one token is used for every call (clusters[].operator would mint one for each)"],
   },
   {
     name: "no token for actions at all",
     rule: "operator",
-    judged: exam({ token: undefined, config: { token: undefined } }),
+    exam: exam({ token: undefined, config: { token: undefined } }),
     expected: ["ok: no token is configured, so no runbook can change anything"],
   },
   {
     name: "minting that could not be tried",
     rule: "operator",
-    judged: exam({ config: MINTING }),
+    exam: exam({ config: MINTING }),
     expected: [
       "warning: minting was not tried: the active node was not reached → see the rule `reachable`, and run doctor again",
     ],
@@ -338,19 +338,19 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
   {
     name: "minting that nobody needs",
     rule: "operator",
-    judged: exam({ config: MINTING, operator: [] }),
+    exam: exam({ config: MINTING, operator: [] }),
     expected: ["ok: no runbook in use has an action that calls Vault"],
   },
   {
     name: "minting that works",
     rule: "operator",
-    judged: exam({ config: MINTING, operator: [trial("vault.seal-node"), trial("vault.step-down")] }),
+    exam: exam({ config: MINTING, operator: [trial("vault.seal-node"), trial("vault.step-down")] }),
     expected: ["ok: a token was minted and revoked for each of 2 actions in use"],
   },
   {
     name: "what is wrong with every action, once, and what is wrong with one beside it",
     rule: "operator",
-    judged: exam({
+    exam: exam({
       config: MINTING,
       operator: [
         {
@@ -373,7 +373,7 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
   {
     name: "a token role without the policies of the database actions",
     rule: "operator",
-    judged: exam({
+    exam: exam({
       config: MINTING,
       operator: [{ action: "vault.database-rotate-root", end: failed("refused", "cannot mint: no policy; write it") }],
     }),
@@ -382,7 +382,7 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
   {
     name: "a token of a trial that could not be revoked",
     rule: "operator",
-    judged: exam({
+    exam: exam({
       config: MINTING,
       operator: [
         {
@@ -398,7 +398,7 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
   {
     name: "metrics that anybody gets",
     rule: "metrics-access",
-    judged: exam({ nodes: [activeNode({}, { openMetrics: { value: [] } })] }),
+    exam: exam({ nodes: [activeNode({}, { openMetrics: { value: [] } })] }),
     expected: [
       "warning: vault-0 shows mounts, policies and counts without a token (unauthenticated_metrics_access) → unless this listener is private: unauthenticated_metrics_access = false in listener { telemetry { … } } (on Vault, standbys then show none)",
     ],
@@ -406,7 +406,7 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
   {
     name: "a node that does not answer a request without a token",
     rule: "metrics-access",
-    judged: exam({ nodes: [activeNode({}, { openMetrics: failed("timeout", "cannot read them: no answer in 2s") })] }),
+    exam: exam({ nodes: [activeNode({}, { openMetrics: failed("timeout", "cannot read them: no answer in 2s") })] }),
     expected: [
       "warning vault-0: unknown whether they can be read without a token: cannot read them: no answer in 2s → run doctor again",
     ],
@@ -414,7 +414,7 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
   {
     name: "a standby that redirects",
     rule: "metrics-access",
-    judged: exam({ nodes: [activeNode(), node("vault-1", {}, { tokenMetrics: failed("standby") })] }),
+    exam: exam({ nodes: [activeNode(), node("vault-1", {}, { tokenMetrics: failed("standby") })] }),
     expected: [
       "warning vault-1: standbys of this product do not serve their own metrics to a token → exporter.passthrough.mode: active, or a private listener with unauthenticated_metrics_access = true as its metricsAddress",
     ],
@@ -422,7 +422,7 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
   {
     name: "a standby that redirects, whose metrics nobody wants",
     rule: "metrics-access",
-    judged: exam({
+    exam: exam({
       nodes: [activeNode(), node("vault-1", {}, { tokenMetrics: failed("standby") })],
       wantsStandbyMetrics: false,
     }),
@@ -431,7 +431,7 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
   {
     name: "a standby that gives the active node's metrics",
     rule: "metrics-access",
-    judged: exam({ nodes: [node("vault-1", {}, { tokenMetrics: { value: [sample("core_active", 1)] } })] }),
+    exam: exam({ nodes: [node("vault-1", {}, { tokenMetrics: { value: [sample("core_active", 1)] } })] }),
     expected: [
       "warning vault-1: this standby answers with the active node's metrics → remove disable_standby_reads from its configuration, or set exporter.passthrough.mode: active",
     ],
@@ -439,7 +439,7 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
   {
     name: "a server without a telemetry stanza",
     rule: "telemetry",
-    judged: exam({ nodes: [activeNode({}, { tokenMetrics: failed("disabled") })] }),
+    exam: exam({ nodes: [activeNode({}, { tokenMetrics: failed("disabled") })] }),
     expected: [
       'warning vault-0: it has no metrics of its own: Prometheus is off → add to its configuration: telemetry { prometheus_retention_time = "24h" disable_hostname = true }',
     ],
@@ -447,7 +447,7 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
   {
     name: "a standby that does not know our token, which answers 400 too",
     rule: "telemetry",
-    judged: exam({
+    exam: exam({
       nodes: [activeNode(), node("vault-1", {}, { tokenMetrics: failed("refused"), openMetrics: failed("refused") })],
       token: tokenExam({ token: failed("denied") }),
     }),
@@ -456,7 +456,7 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
   {
     name: "a retention of 30 s, as the documentation shows it",
     rule: "telemetry",
-    judged: exam({ token: tokenExam({ settings: settings({ prometheusRetentionMs: 30_000 }) }) }),
+    exam: exam({ token: tokenExam({ settings: settings({ prometheusRetentionMs: 30_000 }) }) }),
     expected: [
       'warning: prometheus_retention_time is 30s: gauges that are written every 10m come and go → prometheus_retention_time = "24h"',
     ],
@@ -464,7 +464,7 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
   {
     name: "a retention of a month",
     rule: "telemetry",
-    judged: exam({ token: tokenExam({ settings: settings({ prometheusRetentionMs: 30 * DAY }) }) }),
+    exam: exam({ token: tokenExam({ settings: settings({ prometheusRetentionMs: 30 * DAY }) }) }),
     expected: [
       'warning: prometheus_retention_time is 30d: a former leader keeps showing its old values for that long → prometheus_retention_time = "24h"',
     ],
@@ -472,7 +472,7 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
   {
     name: "the series of a start without a cluster's name",
     rule: "telemetry",
-    judged: exam({
+    exam: exam({
       nodes: [
         activeNode(),
         node(
@@ -493,7 +493,7 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
   {
     name: "usage gauges that never come",
     rule: "telemetry",
-    judged: exam({ nodes: [activeNode({}, { tokenMetrics: { value: [sample("core_active", 1)] } })] }),
+    exam: exam({ nodes: [activeNode({}, { tokenMetrics: { value: [sample("core_active", 1)] } })] }),
     expected: [
       'warning vault-0: no usage gauges (token_count, …) although it has been active for 1d → telemetry { usage_gauge_period = "10m" }, and see its log for "usage gauge"',
     ],
@@ -501,7 +501,7 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
   {
     name: "usage gauges that cannot be there yet",
     rule: "telemetry",
-    judged: exam({
+    exam: exam({
       nodes: [
         activeNode(
           { leader: leader({ isSelf: true, activeTime: new Date(NOW - 60_000).toISOString() }) },
@@ -513,9 +513,9 @@ const rows: readonly { name: string; rule: string; judged: ClusterExam; expected
   },
 ];
 
-describe("judging", () => {
-  it.each(rows)("$rule: $name", ({ rule, judged, expected }) => {
-    expect(said(rule, judged)).toEqual(expected);
+describe("evaluation", () => {
+  it.each(rows)("$rule: $name", ({ rule, exam: examined, expected }) => {
+    expect(said(rule, examined)).toEqual(expected);
   });
 });
 

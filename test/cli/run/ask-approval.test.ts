@@ -15,7 +15,7 @@ describe("askApproval", () => {
     expect(run.phase.name).toBe("gate");
   });
 
-  it("passes on what was typed, right or wrong: the engine judges it", async () => {
+  it("passes on what was typed, right or wrong: the engine validates it", async () => {
     expect((await ask(atGate(), "stage")).answer).toBe("stage");
   });
 

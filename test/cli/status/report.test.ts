@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { renderStatus, toReport } from "../../../src/cli/subcommands/status.ts";
 import { defineProblem } from "../../../src/diagnosis/problem.ts";
 import { buildStatusView } from "../../../src/diagnosis/status-view.ts";
-import { judged, NOW } from "../../diagnosis/seen.ts";
+import { evaluateSketch, NOW } from "../../diagnosis/seen.ts";
 
 const rusts = defineProblem({
   name: "rusting-node",
@@ -20,7 +20,7 @@ const none = defineProblem({ ...rusts, find: () => [] });
 
 describe("what `sealwatch status` says of a cluster", () => {
   it("is first what is wrong, since when, what helps and what must not be done now, and then the nodes", () => {
-    expect(renderStatus(buildStatusView(judged({}, { problem: burns })))).toEqual([
+    expect(renderStatus(buildStatusView(evaluateSketch({}, { problem: burns })))).toEqual([
       "prod: Degraded",
       "  PROBLEM  vault-1 of prod rusts. (3 spots)",
       "           for 1m 30s",
@@ -52,23 +52,23 @@ describe("what `sealwatch status` says of a cluster", () => {
       serves: false,
     },
   ] as const)("is `$says` when it is $name", ({ problem, nodes, says, serves }) => {
-    const judgement = judged({ nodes }, { problem });
-    const view = buildStatusView(judgement);
+    const evaluation = evaluateSketch({ nodes }, { problem });
+    const view = buildStatusView(evaluation);
     expect(renderStatus(view)[0]).toBe(`prod: ${says}`);
-    expect(toReport(judgement, view).serves).toBe(serves);
+    expect(toReport(evaluation, view).serves).toBe(serves);
   });
 
   it("names what cannot be said, in one line", () => {
     const problem = defineProblem({ ...rusts, needs: ["writes"], find: () => [] });
-    expect(renderStatus(buildStatusView(judged({}, { problem }))).toSpliced(1, 3)).toEqual([
+    expect(renderStatus(buildStatusView(evaluateSketch({}, { problem }))).toSpliced(1, 3)).toEqual([
       "prod: Unknown (up, but not fully checked)",
       "  Not checked: rusting-node, because writes was not told.",
     ]);
   });
 
   it("has everything for programs, too", () => {
-    const judgement = judged({}, { problem: rusts });
-    const { problems } = toReport(judgement, buildStatusView(judgement));
+    const evaluation = evaluateSketch({}, { problem: rusts });
+    const { problems } = toReport(evaluation, buildStatusView(evaluation));
     expect(problems).toEqual([
       {
         problem: "rusting-node",
@@ -92,7 +92,7 @@ describe("what `sealwatch status` says of a cluster", () => {
     { sketch: { state: "removed" }, word: "removed" },
     { sketch: { state: "uninitialized" }, word: "uninitialized" },
   ] as const)("calls a node $word, and never lost", ({ sketch, word }) => {
-    const lines = renderStatus(buildStatusView(judged({ nodes: { "vault-2": sketch } }, { problem: none })));
+    const lines = renderStatus(buildStatusView(evaluateSketch({ nodes: { "vault-2": sketch } }, { problem: none })));
     expect(lines.at(-1)).toMatch(new RegExp(`^  vault-2  ${word} `, "u"));
   });
 });

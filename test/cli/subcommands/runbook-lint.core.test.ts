@@ -77,7 +77,7 @@ describe("sealwatch runbook lint", () => {
     expect(out).toBe("0 runbook(s) good, 2 finding(s)");
   });
 
-  it("judges a file with what it includes from its directory, and says nothing of the others", async () => {
+  it("lints a file with what it includes from its directory, and says nothing of the others", async () => {
     await put("broken", "  - { id: a, say: '${nothing}' }");
     await put("good");
     const fine = await put("fine", "  - { id: a, include: good }");

@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { clientFamilies } from "../../../src/exporter/client-families.ts";
 import { readCrlDates } from "../../../src/lib/crl-dates.ts";
 import { certificateWithDates, crlWithDates } from "../../../src/sandbox/vault/der.ts";
-import { certificate, judged, NOW } from "../seen.ts";
+import { certificate, evaluateSketch, NOW } from "../seen.ts";
 import { DAY, failure, HOUR, pki, watch } from "./fake-vault.ts";
 
 const ttl = (days) => ({ ttl: days * 86_400 });
@@ -48,7 +48,7 @@ describe("a PKI mount", () => {
       { crl: [-71 * HOUR, HOUR], published: true, crlSettings: { auto_rebuild: true } },
       ["pki-expiry-imminent"],
     ],
-  ])("is judged rightly when %s", async (_case, mount, expected) => {
+  ])("is evaluated correctly when %s", async (_case, mount, expected) => {
     expect(names(await watch(pki("pki/", mount)).after())).toEqual(expected);
   });
 
@@ -63,22 +63,22 @@ describe("a PKI mount", () => {
     const unused = watch(rotated({ web: ttl(1) }));
 
     expect(await unused.after()).toEqual([]);
-    expect(unused.judgement().clients.expiries).toContainEqual(expect.objectContaining({ name: "old" }));
+    expect(unused.evaluation().clients.expiries).toContainEqual(expect.objectContaining({ name: "old" }));
     expect(names(await watch(rotated({ web: { ...ttl(1), issuer_ref: "old" } })).after())).toEqual(["issuer-expires"]);
   });
 
-  it("is judged by its issuer alone with an older policy, which leaves nothing unknown", async () => {
+  it("is evaluated by its issuer alone with an older policy, which leaves nothing unknown", async () => {
     const vault = watch({ ...pki("pki/", { ends: 9 * DAY }), "pki/roles": failure("denied") });
 
     expect(names(await vault.after())).toEqual(["issuer-expires"]);
-    expect(vault.judgement().unknown.filter(({ name }) => name.includes("expir"))).toEqual(
-      judged({ facts: { dependencies: { all: [] } } }).unknown.filter(({ name }) => name.includes("expir")),
+    expect(vault.evaluation().unknown.filter(({ name }) => name.includes("expir"))).toEqual(
+      evaluateSketch({ facts: { dependencies: { all: [] } } }).unknown.filter(({ name }) => name.includes("expir")),
     );
   });
 
   it("is unknown while it cannot be read, and is read again", async () => {
     const vault = watch({ ...pki("pki/"), "pki/issuers": failure("timeout", "no answer") });
-    const why = () => vault.judgement().unknown.find(({ name }) => name === "issuer-expires")?.why;
+    const why = () => vault.evaluation().unknown.find(({ name }) => name === "issuer-expires")?.why;
 
     await vault.after();
     expect(why()).toBe("no answer");
@@ -129,7 +129,7 @@ describe("a named token", () => {
     ["expires today", life(5 * HOUR), ["token-expiry-imminent"]],
     ["never expires", life(0, { expire_time: null }), []],
     ["was never seen", { [LOOKUP]: failure("not-found") }, ["token-expires"]],
-  ])("is judged rightly when it %s", async (_case, answers, expected) => {
+  ])("is evaluated correctly when it %s", async (_case, answers, expected) => {
     expect(names(await watch(answers, { tokens }).after())).toEqual(expected);
   });
 
@@ -177,7 +177,7 @@ describe("a mount", () => {
 
     expect(await answering("route entry not found.").after()).toEqual([]);
     expect(await tainted.after()).toEqual(["mount-unavailable auth/ldap/: it is being disabled or moved"]);
-    expect(tainted.judgement().problems[0].helps).not.toContain("plugin");
+    expect(tainted.evaluation().problems[0].helps).not.toContain("plugin");
   });
 });
 
@@ -189,7 +189,7 @@ describe("the cost", () => {
     );
     const vault = watch(Object.fromEntries(mounts.flat()));
     await vault.after(60_000);
-    expect(vault.judgement().clients.unread).toBeUndefined();
+    expect(vault.evaluation().clients.unread).toBeUndefined();
     vault.requests.length = 0;
 
     const problems = await vault.after(12 * HOUR, 60_000);
@@ -197,7 +197,7 @@ describe("the cost", () => {
     expect(vault.requests.length / (12 * 240)).toBeLessThan(0.105);
     expect(vault.requests.length).toBeGreaterThan(100);
     expect(problems).toHaveLength(Math.min(count, 20));
-    expect(clientFamilies(vault.judgement())[0].samples).toHaveLength(Math.min(4 * count, 200));
+    expect(clientFamilies(vault.evaluation())[0].samples).toHaveLength(Math.min(4 * count, 200));
   });
 });
 
@@ -205,7 +205,7 @@ describe("the list", () => {
   it("has certificates, keys and the licence among the others, by date", async () => {
     const vault = watch(pki("pki/", { ends: 50 * DAY }));
     await vault.after();
-    const { clients } = judged({
+    const { clients } = evaluateSketch({
       nodes: { "vault-1": { view: { certificate: certificate({ notAfter: NOW + 40 * DAY }) } } },
       facts: {
         dependencies: vault.value,

@@ -1,7 +1,7 @@
 import { dependencies } from "../../../src/diagnosis/facts/dependencies.ts";
 import { FailureError } from "../../../src/lib/failure.ts";
 import { certificateWithDates, crlWithDates } from "../../../src/sandbox/vault/der.ts";
-import { judged, NOW, seen } from "../seen.ts";
+import { evaluateSketch, NOW, seen } from "../seen.ts";
 
 export const HOUR = 3_600_000;
 export const DAY = 24 * HOUR;
@@ -59,14 +59,14 @@ export function watch(answers, { tokens = [] } = {}) {
     };
     vault.value = await dependencies.read(reads, vault.value && { value: vault.value, at });
   };
-  const judgement = () => judged({ at: vault.at, facts: { dependencies: vault.value } });
+  const evaluation = () => evaluateSketch({ at: vault.at, facts: { dependencies: vault.value } });
   return Object.assign(vault, {
-    judgement,
+    evaluation,
     /** Polls every `everyMs` for so long, or once. Gives the problems as `name subject: detail`. */
     after: async (totalMs = 0, everyMs = 15_000) => {
       if (totalMs === 0) await poll();
       for (let passed = 0; passed < totalMs; passed += everyMs) await poll(everyMs);
-      return judgement().problems.map(({ name, mount, node, detail }) => `${name} ${mount ?? node}: ${detail}`);
+      return evaluation().problems.map(({ name, mount, node, detail }) => `${name} ${mount ?? node}: ${detail}`);
     },
   });
 }

@@ -2,7 +2,7 @@ import { expect, it } from "@jest/globals";
 import { auditDevices as auditFact } from "../../../src/diagnosis/facts/audit.ts";
 import { missingMetrics } from "../../../src/diagnosis/facts/missing-metrics.ts";
 import { createReplay } from "../outcomes/replay.ts";
-import { judged, NOW, seen } from "../seen.ts";
+import { evaluateSketch, NOW, seen } from "../seen.ts";
 
 const BUSY = [
   ...["check_token_count", "handle_request_count", "handle_login_request_count", "in_flight_requests"].map(
@@ -38,7 +38,7 @@ it.each([
 ])("a filter on %j leaves %j unknown", async (start, expected) => {
   const { outcomes } = await createReplay("vault").poll();
   const facts = { missingMetrics: await read(without(start)), outcomes: outcomes.value, revocations: {} };
-  const unknown = new Set(judged({ facts }).unknown.map(({ name }) => name));
+  const unknown = new Set(evaluateSketch({ facts }).unknown.map(({ name }) => name));
   expect(
     ["clients-refused", "many-tokens-ended", "mount-failing", "mount-slow"].filter((name) => unknown.has(name)),
   ).toEqual(expected);
@@ -58,14 +58,14 @@ it("takes a counter that the retention has dropped for filtered only on another 
 
 it("does not take revoked tokens for children while the token store's counters are filtered", async () => {
   const revocations = { lately: { count: 5000, since: NOW, until: NOW } };
-  expect(judged({ facts: { revocations, missingMetrics: await read(BUSY) } }).problems).toHaveLength(1);
-  expect(judged({ facts: { revocations, missingMetrics: await read(without("token")) } }).problems).toEqual([]);
+  expect(evaluateSketch({ facts: { revocations, missingMetrics: await read(BUSY) } }).problems).toHaveLength(1);
+  expect(evaluateSketch({ facts: { revocations, missingMetrics: await read(without("token")) } }).problems).toEqual([]);
 });
 
 it("does not clear audit devices of which none has a counter", async () => {
   const active = () => ({ name: "vault-0", read: async () => [{ path: "file/" }] });
   const auditDevices = await auditFact.read({ active, native: () => [], observation: seen() }, undefined);
-  const { unknown } = judged({ facts: { auditDevices, auditing: { answer: "answered" } } });
+  const { unknown } = evaluateSketch({ facts: { auditDevices, auditing: { answer: "answered" } } });
   expect(unknown.map(({ name }) => name)).toEqual(
     expect.arrayContaining(["audit-device-fails", "audit-device-left-out"]),
   );

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { judgeHardening } from "../../../src/diagnosis/hardening/checklist.ts";
+import { evaluateHardening } from "../../../src/diagnosis/hardening/checklist.ts";
 import type { Destination, Evidence, PointState } from "../../../src/diagnosis/hardening/point.ts";
 import { grantsOf } from "../../../src/diagnosis/hardening/policy-grants.ts";
 import type { NodeReading } from "../../../src/diagnosis/hardening/read-nodes.ts";
@@ -11,15 +11,15 @@ import { POLICIES } from "./policies.ts";
 type Change = Partial<Evidence>;
 type Case = readonly [what: string, state: PointState, change: Change, seen: string];
 
-const judge = (point: string, change: Change) =>
-  judgeHardening({ ...HARDENED, ...change }).find((each) => each.point === point);
+const evaluate = (point: string, change: Change) =>
+  evaluateHardening({ ...HARDENED, ...change }).find((each) => each.point === point);
 
 const advice = (point: string, change: Change): string =>
-  (judge(point, change)?.mend ?? []).flatMap((step) => Object.values(step)).join("\n");
+  (evaluate(point, change)?.mend ?? []).flatMap((step) => Object.values(step)).join("\n");
 
-function judges(point: string, cases: readonly Case[]): void {
+function testPoint(point: string, cases: readonly Case[]): void {
   it.each(cases)("calls %s %s", (_what, state, change, seen) => {
-    expect(judge(point, change)).toMatchObject({ state, seen: expect.stringContaining(seen) });
+    expect(evaluate(point, change)).toMatchObject({ state, seen: expect.stringContaining(seen) });
     expect(state !== "bad" || advice(point, change) !== "").toBe(true);
   });
 }
@@ -34,13 +34,13 @@ const at = (...places: readonly Partial<Destination>[]): Change => ({
 
 describe("the hardening checklist", () => {
   it("finds a hardened cluster good in nine points, with nothing to mend", () => {
-    expect(judgeHardening(HARDENED).map(({ state, mend }) => [state, mend])).toEqual(
+    expect(evaluateHardening(HARDENED).map(({ state, mend }) => [state, mend])).toEqual(
       Array.from({ length: 9 }, () => ["good", []]),
     );
   });
 
   it("calls every point unknown when nothing could be read", () => {
-    const judged = judgeHardening({
+    const evaluated = evaluateHardening({
       ...HARDENED,
       nodes: [{ ...NODE, seal: DENIED, settings: DENIED, swapBytes: DENIED }],
       auditDevices: DENIED,
@@ -51,14 +51,14 @@ describe("the hardening checklist", () => {
       ...at({ found: DENIED, lastDrill: undefined }),
     });
 
-    expect(judged.filter(({ state }) => state !== "unknown")).toEqual([]);
+    expect(evaluated.filter(({ state }) => state !== "unknown")).toEqual([]);
   });
 });
 
 describe("tls", () => {
   const listening = (type: string): Change =>
     second({ settings: { value: { listeners: [{ type, address: "a:1", hasTls: false }], locksMemory: false } } });
-  judges("tls", [
+  testPoint("tls", [
     ["a plain listener", "bad", listening("tcp"), "vault-1: no TLS on a:1"],
     ["a Unix socket", "good", listening("unix"), "vault-0, vault-1: every TCP listener has TLS"],
     ["a plain address", "bad", second({ address: "http://b:1", settings: DENIED }), "without TLS at http://b:1"],
@@ -77,7 +77,7 @@ describe("audit-devices", () => {
       ],
     },
   });
-  judges("audit-devices", [
+  testPoint("audit-devices", [
     ["none", "bad", { auditDevices: { value: [] } }, "there is no audit device"],
     ["a second that discards", "bad", beside({ isDiscarded: true }), "b/ (discards its lines)"],
     ["a second with a filter", "bad", beside({ isPartial: true }), "1 device logs every request"],
@@ -95,7 +95,7 @@ describe("wildcard-policies", () => {
   const written = (source: string, name = "p"): Change => ({
     policies: { value: { listed: 1, read: 1, found: [{ name, grants: grantsOf(source) }] } },
   });
-  judges("wildcard-policies", [
+  testPoint("wildcard-policies", [
     ...POLICIES.map(([what, state, source]): Case => [what, state, written(source), "1 policy"]),
     ["sys in every namespace", "bad", written('path "+/sys/*" { policy = "write" }'), '"+/sys/*"'],
     ["an unclosed block", "unknown", written('path "*" { policy = "sudo"'), "does not understand the text of p"],
@@ -124,7 +124,7 @@ describe("network-policy", () => {
     policy({ podSelector: { matchExpressions: [{ key: "app", operator, ...(values && { values }) }] } });
   const listed = (address: string): Change => ({ config: { name: "prod" }, nodes: [{ ...NODE, address }] });
   const [bare, open] = ["no NetworkPolicy limits who reaches vault-0", "n admits every namespace or address"];
-  judges("network-policy", [
+  testPoint("network-policy", [
     ["a policy of other pods", "bad", policy({ podSelector: { matchLabels: { app: "web" } } }), bare],
     ["an expression that selects", "good", selecting("In", ["vault"]), "1 pod"],
     ["an expression that excludes", "bad", selecting("NotIn", ["vault"]), bare],
@@ -146,7 +146,7 @@ describe("network-policy", () => {
 describe("mlock", () => {
   const swapBytes = { value: 2 ** 30 };
   const locked = { value: { listeners: [], locksMemory: true } };
-  judges("mlock", [
+  testPoint("mlock", [
     ["swap without mlock", "bad", second({ swapBytes }), "vault-1: its memory is not locked, and its machine has 1.0"],
     ["swap with mlock", "good", second({ swapBytes, settings: locked }), "vault-1: its memory is locked"],
     ["swap with unknown settings", "unknown", second({ swapBytes, settings: DENIED }), "mlock is not known"],
@@ -163,7 +163,7 @@ describe("mlock", () => {
 });
 
 describe("auto-unseal", () => {
-  judges("auto-unseal", [
+  testPoint("auto-unseal", [
     ["Shamir", "bad", sealed({ type: "shamir", recoverySeal: false }), "vault-1: it needs key shares"],
     ["recovery keys", "good", sealed({ type: "shamir" }), "it unseals by itself"],
     ["a migration", "unknown", sealed({ migration: true }), "under way"],
@@ -173,7 +173,7 @@ describe("auto-unseal", () => {
 
 describe("snapshots-elsewhere", () => {
   const old = { found: { newestAt: T0 - 3 * HOUR, broken: [] } };
-  judges("snapshots-elsewhere", [
+  testPoint("snapshots-elsewhere", [
     ["an old backup", "bad", at(old), "3h old"],
     ["one recent bucket of two", "good", at(old, { destination: "gcs" }), "the bucket of gcs"],
     ["a directory", "unknown", at({ kind: "directory" }), "does not show whether it outlives the nodes"],
@@ -185,7 +185,7 @@ describe("snapshots-elsewhere", () => {
 });
 
 describe("tested-restores", () => {
-  judges("tested-restores", [
+  testPoint("tested-restores", [
     ["no drill", "bad", at({ lastDrill: "never" }), "never restored"],
     ["a drill of one destination", "good", at({ lastDrill: "never" }, {}), "passed"],
     ["a failure after a pass", "bad", at({ lastDrill: { ...PASSED, passed: false, summary: "no key" } }), "no key"],
@@ -199,7 +199,7 @@ describe("tested-restores", () => {
 describe("root-tokens", () => {
   const root = { accessorStart: "abcd1234", path: "auth/token/create", expires: "2027-01-01T00:00:00Z" };
   const short = { listed: 9, read: 2, cutShort: "sealed" };
-  judges("root-tokens", [
+  testPoint("root-tokens", [
     ["a short walk without one", "unknown", { rootTokens: { value: { ...short, found: [] } } }, "2 of 9 tokens"],
     ["a short walk with one", "bad", { rootTokens: { value: { ...short, found: [root] } } }, "abcd1234… (from"],
   ]);

@@ -165,13 +165,13 @@ describe.each(["vault", "openbao"])("by the recorded counters of %s", (product) 
   it("nothing is reported when Vault forgets the series of an idle mount", async () => {
     const { play, totals } = await watched();
 
-    const judgements = await play(40, (step) => {
+    const evaluations = await play(40, (step) => {
       const idle = step % 2 === 0 ? "secret_" : "database";
       for (const series of totals.keys()) if (series.includes(idle)) totals.delete(series);
       return step % 2 === 0 ? { podLogin: 30, certificate: 15 } : { read: 60, podLogin: 30 };
     });
 
-    expect(reportedProblems(judgements)).toEqual([]);
+    expect(reportedProblems(evaluations)).toEqual([]);
   });
 
   it.each([1, 2, 3])(
@@ -182,7 +182,7 @@ describe.each(["vault", "openbao"])("by the recorded counters of %s", (product) 
       const burst = (chance: number, most: number): number => (dice.chance(chance) ? dice.between(1, most) : 0);
       let jobSteps = 0;
 
-      const judgements = await play(6 * HOUR, () => {
+      const evaluations = await play(6 * HOUR, () => {
         if (dice.chance(0.005)) restartVault();
         jobSteps = jobSteps > 0 ? jobSteps - 1 : burst(0.02, 30);
         const job = jobSteps > 0 ? 40 : 0;
@@ -197,7 +197,7 @@ describe.each(["vault", "openbao"])("by the recorded counters of %s", (product) 
         };
       });
 
-      expect(reportedProblems(judgements)).toEqual([]);
+      expect(reportedProblems(evaluations)).toEqual([]);
     },
   );
 
@@ -245,12 +245,12 @@ describe.each(["vault", "openbao"])("by the recorded counters of %s", (product) 
     const sum = "vault_route_read_database__sum";
     await play(4, { ...USUAL, credentials: 0 });
 
-    const judgements = await play(3, () => {
+    const evaluations = await play(3, () => {
       totals.set(sum, totals.get(sum) + 15 * 60_000);
       return instead("credentials", "databasePasswordChanged");
     });
 
-    expect(reportedProblems(judgements)).toContain("mount-failing database/");
+    expect(reportedProblems(evaluations)).toContain("mount-failing database/");
   });
 
   it("subscriptions that stay open are inspected only once", async () => {
@@ -285,12 +285,12 @@ it("shows at most 50 mounts, and among them a small one that fails", async () =>
     }
   };
 
-  const judgements = await play(12, (step) => {
+  const evaluations = await play(12, (step) => {
     others(step);
     return step < 8 ? { credentials: 5 } : { databasePasswordChanged: 5 };
   });
 
-  const [, failures] = outcomeFamilies(judgements.at(-1).outcomes);
+  const [, failures] = outcomeFamilies(evaluations.at(-1).outcomes);
   expect(failures.samples).toHaveLength(50);
   expect(failures.samples[0]).toEqual({ labels: { mount: "database/" }, value: 20 });
 });

@@ -59,9 +59,9 @@ describe.each(["vault", "openbao"])("requests that reach no mount of %s", (produ
     const { play, answer } = await watched();
     await play(12, { read: 9000 }, () => answer("team_kv", 45));
 
-    const judgements = await play(3, { read: 9000, tokenExpires: 30 * share }, () => answer("team_kv", 15));
+    const evaluations = await play(3, { read: 9000, tokenExpires: 30 * share }, () => answer("team_kv", 15));
 
-    expect(reportedProblems(judgements)).toEqual(["clients-refused team-kv/"]);
+    expect(reportedProblems(evaluations)).toEqual(["clients-refused team-kv/"]);
   });
 
   it("are still reported after an election", async () => {
@@ -139,9 +139,9 @@ describe.each(["vault", "openbao"])("requests that reach no mount of %s", (produ
   it("name the quota that rejects them", async () => {
     const { play, throttle } = await watched();
 
-    const judgements = await play(3, { read: 9000 }, () => throttle("team", 15));
+    const evaluations = await play(3, { read: 9000 }, () => throttle("team", 15));
 
-    expect(judgements.at(-1).problems).toMatchObject([
+    expect(evaluations.at(-1).problems).toMatchObject([
       {
         mount: "team-kv/",
         says: expect.stringContaining("rate limit quota"),

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { DIAGNOSIS_NATIVE } from "../../../src/diagnosis/diagnosis.ts";
 import { outcomes } from "../../../src/diagnosis/facts/outcomes.ts";
-import { judge, type Judgement, type Memory } from "../../../src/diagnosis/judge.ts";
+import { evaluateCluster, type Evaluation, type Memory } from "../../../src/diagnosis/evaluate.ts";
 import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
 import { readMemory, writeMemory } from "../../../src/diagnosis/stored-memory.ts";
 import { createNativeCapture } from "../../../src/exporter/native/samples.ts";
@@ -55,7 +55,7 @@ export function createReplay(product: string) {
     if (!answers.has(path)) throw new FailureError({ reason: "denied", retryable: false, message: path });
     return await Promise.resolve(answer.parse(answers.get(path)));
   };
-  const poll = async (): Promise<Judgement> => {
+  const poll = async (): Promise<Evaluation> => {
     const { at, ledSince, memory } = state;
     const capture = createNativeCapture(DIAGNOSIS_NATIVE);
     const lines = [...totals].map(([series, value]) => `${series} ${Math.round(value)}\n`).join("");
@@ -71,10 +71,14 @@ export function createReplay(product: string) {
       nativeReusedFrom: () => undefined,
     };
     const value = await outcomes.read(reads, memory?.last.outcomes);
-    const judged = judge(OF_CLIENTS, seen({ ...sketch, facts: { outcomes: value, answers: NO_ERRORS } }), memory);
+    const evaluated = evaluateCluster(
+      OF_CLIENTS,
+      seen({ ...sketch, facts: { outcomes: value, answers: NO_ERRORS } }),
+      memory,
+    );
     // As after a restart of sealwatch.
-    state.memory = readMemory(writeMemory(judged.memory, "1"), "1");
-    return judged.judgement;
+    state.memory = readMemory(writeMemory(evaluated.memory, "1"), "1");
+    return evaluated.evaluation;
   };
   const count = (traffic: Traffic): void => {
     for (const [name, times] of Object.entries(traffic)) {
@@ -90,15 +94,15 @@ export function createReplay(product: string) {
     state,
     poll,
     count,
-    /** Returns the judgement after each step. */
+    /** Returns the evaluation after each step. */
     play: async (steps: number, traffic: Traffic | ((step: number) => Traffic), stepMs = STEP_MS) => {
-      const judgements: Judgement[] = [];
+      const evaluations: Evaluation[] = [];
       for (let step = 0; step < steps; step++) {
         count(typeof traffic === "function" ? traffic(step) : traffic);
         state.at += stepMs;
-        judgements.push(await poll());
+        evaluations.push(await poll());
       }
-      return judgements;
+      return evaluations;
     },
     setInFlight: (requests: number) => void totals.set(IN_FLIGHT, requests),
     restartVault: () => {
@@ -109,7 +113,7 @@ export function createReplay(product: string) {
 }
 
 /** Every problem that was reported at any step, each with its mount. */
-export function reportedProblems(judgements: readonly Judgement[]): readonly string[] {
-  const all = judgements.flatMap(({ problems }) => problems.map(({ name, mount = "" }) => `${name} ${mount}`.trim()));
+export function reportedProblems(evaluations: readonly Evaluation[]): readonly string[] {
+  const all = evaluations.flatMap(({ problems }) => problems.map(({ name, mount = "" }) => `${name} ${mount}`.trim()));
   return [...new Set(all)];
 }

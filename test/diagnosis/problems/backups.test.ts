@@ -65,7 +65,7 @@ describe("a place that only reports", () => {
     { lastSuccess: "never", stale: "nfs reports no success yet; its last attempt failed" },
     { lastSuccess: "unknown", stale: "the last success of nfs is not known; its last attempt failed" },
   ] as const)(
-    "is judged by its last success ($lastSuccess), and has no file to be broken",
+    "is evaluated by its last success ($lastSuccess), and has no file to be broken",
     ({ lastSuccess, stale }) => {
       const place = nightly(foundIn(listingOfReport({ lastSuccess, trouble })));
 

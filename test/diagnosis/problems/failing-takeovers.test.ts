@@ -2,7 +2,7 @@ import { expect, it } from "@jest/globals";
 import { failingTakeovers } from "../../../src/diagnosis/problems/failing-takeovers.ts";
 import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
 import { NOW, seen } from "../seen.ts";
-import { judge, type Memory } from "../../../src/diagnosis/judge.ts";
+import { evaluateCluster, type Memory } from "../../../src/diagnosis/evaluate.ts";
 
 /** Polls two standbys without a leader every 10 s, with these raft indexes. */
 function follow(indexes: readonly number[]) {
@@ -18,9 +18,9 @@ function follow(indexes: readonly number[]) {
       nodes: { "vault-0": "closed", "vault-1": standby, "vault-2": standby },
       last: before?.last ?? {},
     });
-    const judged = judge([failingTakeovers], state, before);
-    before = judged.memory;
-    if (index === indexes.length - 1) return judged.judgement.problems;
+    const evaluated = evaluateCluster([failingTakeovers], state, before);
+    before = evaluated.memory;
+    if (index === indexes.length - 1) return evaluated.evaluation.problems;
   }
   return [];
 }
@@ -51,13 +51,13 @@ it.each(["refuses-us", "unreached"] as const)(
         leader: { raftCommittedIndex: index, raftAppliedIndex: index },
       };
       const nodes = { "vault-0": leader, "vault-1": standby, "vault-2": standby };
-      const { judgement, memory } = judge(
+      const { evaluation, memory } = evaluateCluster(
         PROBLEMS,
         seen({ at: NOW + turn * 10_000, nodes, last: before?.last ?? {} }),
         before,
       );
       before = memory;
-      return judgement.problems.filter(({ severity }) => severity === "critical");
+      return evaluation.problems.filter(({ severity }) => severity === "critical");
     });
 
     expect(reported.at(-1)).toEqual([]);

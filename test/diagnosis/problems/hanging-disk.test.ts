@@ -2,13 +2,13 @@ import { describe, expect, it } from "@jest/globals";
 import type { FactReads } from "../../../src/diagnosis/fact.ts";
 import { writes } from "../../../src/diagnosis/facts/writes.ts";
 import { FailureError } from "../../../src/lib/failure.ts";
-import { judged, NOW, seen, type Sketch } from "../seen.ts";
+import { evaluateSketch, NOW, seen, type Sketch } from "../seen.ts";
 
 const TIMEOUT = { reason: "timeout", retryable: true, message: "no answer" } as const;
 const WAITING = { leader: "vault-0", begun: 9, ended: 5, begunAtLastEnd: 5, waitingSince: NOW - 60_000 };
 const auditing = { leader: "vault-0", answer: "never" } as const;
 
-const namesOf = (sketch: Sketch) => judged(sketch).problems.map(({ name }) => name);
+const namesOf = (sketch: Sketch) => evaluateSketch(sketch).problems.map(({ name }) => name);
 
 describe("a leader whose disk hangs", () => {
   it("has no audit device blamed when a read waits behind its writes", () => {

@@ -2,13 +2,15 @@ import { expect, it } from "@jest/globals";
 import type { FactReads } from "../../../src/diagnosis/fact.ts";
 import { canUnseal, keyService, unreachableMs } from "../../../src/diagnosis/facts/seal.ts";
 import { keyServiceAway } from "../../../src/diagnosis/problems/key-service-away.ts";
-import { found, judged, NOW } from "../seen.ts";
+import { found, evaluateSketch, NOW } from "../seen.ts";
 
 const away = { facts: { keyService: { leader: "vault-0", isUsable: false, lastUsedAt: NOW - 95_000 } } };
 
 it("says when the key service could last be used, and lets no node be restarted", () => {
   expect(found(keyServiceAway, away)).toEqual([["", "it could last use it 1m 35s ago"]]);
-  expect(judged(away, { problem: keyServiceAway }).problems).toMatchObject([{ forbids: [{ remedy: "restart" }] }]);
+  expect(evaluateSketch(away, { problem: keyServiceAway }).problems).toMatchObject([
+    { forbids: [{ remedy: "restart" }] },
+  ]);
 });
 
 it("is unknown, not absent, if the leader did not report how it is unsealed", async () => {

@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { missingKey } from "../../../src/diagnosis/problems/missing-key.ts";
-import { found, judged } from "../seen.ts";
+import { found, evaluateSketch } from "../seen.ts";
 
 const refusing = (message: string) => ({
   health: { statusCode: 474, haConnectionHealthy: false },
@@ -17,7 +17,7 @@ it("is there when a standby cannot decrypt who leads, and not for another error"
 });
 
 it("is reported in place of cut-off-standby", () => {
-  const { problems, consequences } = judged({ nodes: { "vault-2": WITHOUT_KEY } });
+  const { problems, consequences } = evaluateSketch({ nodes: { "vault-2": WITHOUT_KEY } });
 
   expect(problems.map(({ name }) => name)).toEqual(["missing-key"]);
   expect(consequences.map(({ name }) => name)).toEqual(["cut-off-standby"]);

@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { mountSlow } from "../../../src/diagnosis/problems/mount-slow.ts";
-import { judged } from "../seen.ts";
+import { evaluateSketch } from "../seen.ts";
 
 function find(used: readonly string[], namespaces: readonly string[] | undefined) {
   const hanging = { database: { requests: 5, oldestMs: 20_000 } };
@@ -11,7 +11,7 @@ function find(used: readonly string[], namespaces: readonly string[] | undefined
     times: Object.fromEntries(used.map((key) => [key, {}])),
   };
   const listed = namespaces && { namespaces: { all: namespaces.map((path) => ({ path })) } };
-  return judged({ facts: { outcomes, ...listed } }, { problem: mountSlow }).problems;
+  return evaluateSketch({ facts: { outcomes, ...listed } }, { problem: mountSlow }).problems;
 }
 
 it.each([

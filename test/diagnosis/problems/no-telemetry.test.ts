@@ -1,5 +1,5 @@
 import { expect, it } from "@jest/globals";
-import { judge } from "../../../src/diagnosis/judge.ts";
+import { evaluateCluster } from "../../../src/diagnosis/evaluate.ts";
 import { noTelemetry } from "../../../src/diagnosis/problems/no-telemetry.ts";
 import { seen } from "../seen.ts";
 
@@ -8,6 +8,6 @@ it("names the leader that has its metrics switched off", () => {
   const unknown = { reason: "disabled", retryable: false, message: "cannot read sys/metrics" } as const;
   const off = { ...healthy, facts: { ...healthy.facts, writes: { unknown } } };
 
-  expect(judge([noTelemetry], healthy, undefined).judgement.problems).toEqual([]);
-  expect(judge([noTelemetry], off, undefined).judgement.problems).toMatchObject([{ node: "vault-0" }]);
+  expect(evaluateCluster([noTelemetry], healthy, undefined).evaluation.problems).toEqual([]);
+  expect(evaluateCluster([noTelemetry], off, undefined).evaluation.problems).toMatchObject([{ node: "vault-0" }]);
 });

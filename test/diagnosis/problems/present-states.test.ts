@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { createDiagnosis } from "../../../src/diagnosis/diagnosis.ts";
-import { judge } from "../../../src/diagnosis/judge.ts";
+import { evaluateCluster } from "../../../src/diagnosis/evaluate.ts";
 import { PROBLEMS } from "../../../src/diagnosis/problems/index.ts";
 import { createReads } from "../../../src/exporter/cluster-reads.ts";
 import { createCollectors } from "../../../src/exporter/registry.ts";
@@ -8,7 +8,7 @@ import { collect } from "../../../src/exporter/scrape.ts";
 import type { KeyReport } from "../../../src/kms/report.ts";
 import { DAY_MS } from "../../../src/lib/alert-thresholds.ts";
 import { fakeCluster } from "../../exporter/cluster-fixture.ts";
-import { judged, NOW, seen } from "../seen.ts";
+import { evaluateSketch, NOW, seen } from "../seen.ts";
 
 const LIMITS = { clock: { now: () => NOW }, signal: new AbortController().signal, timeoutMs: 5000 };
 const inDays = (days: number): number => NOW + days * DAY_MS;
@@ -25,7 +25,7 @@ const secondary = (differs: object) => ({
 const primary = (connectedSecondaries: number) => ({
   replication: [{ name: "dr", mode: "primary", knownSecondaries: 2, connectedSecondaries }],
 });
-const namesIn = (facts: object): readonly string[] => judged({ facts }).problems.map(({ name }) => name);
+const namesIn = (facts: object): readonly string[] => evaluateSketch({ facts }).problems.map(({ name }) => name);
 
 it.each<[string, object, object]>([
   ["kms-key-disabled", keys({ condition: "disabled" }), keys({})],
@@ -55,7 +55,7 @@ it.each<[string, object, object]>([
 
 it("takes a configured threshold", () => {
   const state = { ...seen({ facts: { leaseCount: 60_000 } }), thresholds: { leases: 100_000 } };
-  expect(judge(PROBLEMS, state, undefined).judgement.problems).toEqual([]);
+  expect(evaluateCluster(PROBLEMS, state, undefined).evaluation.problems).toEqual([]);
 });
 
 it("takes an unreadable key for unknown, and never for repaired", async () => {

@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { quorumAtRisk } from "../../../src/diagnosis/problems/quorum-at-risk.ts";
-import { found, judged, member, NOW } from "../seen.ts";
+import { found, evaluateSketch, member, NOW } from "../seen.ts";
 import type { Member } from "../../../src/diagnosis/facts/members.ts";
 
 const three = (third: Partial<Member> = {}) => ({
@@ -28,7 +28,7 @@ it("goes by the leader's report where nothing is written, and not while the vote
 it("names a lost member that is no configured node, and a runbook that needs no node", () => {
   const members = [...three().facts.members, member("vault-old", { node: undefined, healthy: false })];
 
-  expect(judged({ facts: { members } }, { problem: quorumAtRisk }).problems).toMatchObject([
+  expect(evaluateSketch({ facts: { members } }, { problem: quorumAtRisk }).problems).toMatchObject([
     { node: undefined, runbook: "diagnose", detail: expect.stringContaining("lost is vault-old") },
   ]);
 });

@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { refusingNode } from "../../../src/diagnosis/problems/refusing-node.ts";
-import { certificate, found, judged, NOW, type NodeSketch } from "../seen.ts";
+import { certificate, found, evaluateSketch, NOW, type NodeSketch } from "../seen.ts";
 
 const refusal = (differs: object) =>
   ({
@@ -13,7 +13,7 @@ const refusal = (differs: object) =>
   }) as const;
 
 const reported = (node: NodeSketch): readonly string[] =>
-  judged({ nodes: { "vault-2": node } }).problems.map(({ name }) => name);
+  evaluateSketch({ nodes: { "vault-2": node } }).problems.map(({ name }) => name);
 
 it("gives the reason when a proxy answers in place of a standby", () => {
   expect(found(refusingNode, { nodes: { "vault-2": "refuses-us" } })).toEqual([["vault-2", "vault-2 is refuses-us"]]);

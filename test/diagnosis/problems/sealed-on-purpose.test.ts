@@ -2,11 +2,11 @@ import { describe, expect, it } from "@jest/globals";
 import { renderStatus } from "../../../src/cli/subcommands/status.ts";
 import type { FactReads } from "../../../src/diagnosis/fact.ts";
 import { operations } from "../../../src/diagnosis/facts/operations.ts";
-import type { Judgement } from "../../../src/diagnosis/judge.ts";
+import type { Evaluation } from "../../../src/diagnosis/evaluate.ts";
 import type { RecordedRun } from "../../../src/diagnosis/recorded-run.ts";
 import { buildStatusView } from "../../../src/diagnosis/status-view.ts";
 import { clusterPanel } from "../../../src/web/pages/cluster-panel.ts";
-import { judged, NOW, seen, type Sketch } from "../seen.ts";
+import { evaluateSketch, NOW, seen, type Sketch } from "../seen.ts";
 
 const AT = NOW - 120_000;
 const SENTENCE = "Sealed on purpose by alice at 03:00 UTC. Do not unseal.";
@@ -36,12 +36,12 @@ const SEAL = calling("vault.seal-cluster");
 async function poll(
   sketch: Sketch,
   recorded: readonly RecordedRun[] | undefined,
-  before?: Judgement,
-): Promise<Judgement> {
+  before?: Evaluation,
+): Promise<Evaluation> {
   const runs = async () => recorded ?? (await Promise.reject(new Error("the store is down")));
   const reads = { observation: seen(sketch), runs } as unknown as FactReads;
   const value = await operations.read(reads, before?.operations && { value: before.operations, at: NOW });
-  return judged({ ...sketch, facts: { operations: value } });
+  return evaluateSketch({ ...sketch, facts: { operations: value } });
 }
 
 const status = async (...given: Parameters<typeof poll>): Promise<string> =>

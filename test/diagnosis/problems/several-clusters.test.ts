@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { severalClusters } from "../../../src/diagnosis/problems/several-clusters.ts";
-import { found, judged } from "../seen.ts";
+import { found, evaluateSketch } from "../seen.ts";
 
 const of = (clusterId: string) => ({ state: "active", health: { clusterId }, view: { kin: "disputed" } }) as const;
 const three = { nodes: { "vault-0": of("a"), "vault-1": of("b"), "vault-2": of("c") } };
@@ -10,5 +10,5 @@ it("is there when each node was initialised by itself", () => {
 });
 
 it("is the only story then", () => {
-  expect(judged(three).problems.map(({ name }) => name)).toEqual(["several-clusters"]);
+  expect(evaluateSketch(three).problems.map(({ name }) => name)).toEqual(["several-clusters"]);
 });

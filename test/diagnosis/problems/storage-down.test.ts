@@ -2,7 +2,7 @@ import { expect, it } from "@jest/globals";
 import { storageWaits as fact } from "../../../src/diagnosis/facts/storage-waits.ts";
 import { toFailure } from "../../../src/lib/failure.ts";
 import { answerFailure } from "../../../src/vault/answer-failure.ts";
-import { judged, NOW, seen, type NodeSketch, type Sketch } from "../seen.ts";
+import { evaluateSketch, NOW, seen, type NodeSketch, type Sketch } from "../seen.ts";
 
 function saying(error: string, statusCode = 500): NodeSketch {
   const call = { method: "GET", path: "sys/leader", nodeName: "node", address: "https://node:8200" } as const;
@@ -18,7 +18,7 @@ const WAITING: NodeSketch = {
 const REFUSED = saying("failed to connect to `user=vault database=vault`: connection refused");
 const all = (node: NodeSketch) => ({ "vault-0": node, "vault-1": node, "vault-2": node });
 const on = (storage: string | undefined) => ({ layout: { at: NOW, value: { storage } } });
-const ofStorage = (sketch: Sketch) => judged(sketch).problems.filter(({ name }) => name.includes("storage"));
+const ofStorage = (sketch: Sketch) => evaluateSketch(sketch).problems.filter(({ name }) => name.includes("storage"));
 
 it.each([
   ["PostgreSQL's error, with nothing remembered", REFUSED, undefined, true],
@@ -38,7 +38,7 @@ it("sees a storage hang behind a leader that answers from its cache", () => {
   const nodes = { ...all(WAITING), "vault-0": { seal: { storageType: "consul" } } };
   const storageWaits = { storage: "consul", nodes: ["vault-1", "vault-2"] };
 
-  expect(judged({ nodes, facts: { storageWaits } }).problems.map(({ name }) => name)).toEqual(["storage-down"]);
+  expect(evaluateSketch({ nodes, facts: { storageWaits } }).problems.map(({ name }) => name)).toEqual(["storage-down"]);
 });
 
 it.each([
@@ -47,7 +47,7 @@ it.each([
 ])("blames no audit device for a storage whose late response arrives: %s", (isOnlySlow, expected) => {
   const nodes = { ...all(WAITING), "vault-0": { seal: { storageType: "consul" } } };
   const storageWaits = { storage: "consul", nodes: ["vault-1", "vault-2"], isOnlySlow };
-  const { problems, consequences } = judged({
+  const { problems, consequences } = evaluateSketch({
     nodes,
     facts: { storageWaits, auditing: { leader: "vault-0", answer: "waits" } },
   });
@@ -64,7 +64,7 @@ it.each([
   const storageWaits = await fact.read({ observation: seen({ nodes }), everyProbe }, undefined);
   const auditing = { leader: "vault-0", answer: "waits" };
 
-  expect(judged({ nodes, facts: { storageWaits, auditing } }).problems).toMatchObject([{ name }]);
+  expect(evaluateSketch({ nodes, facts: { storageWaits, auditing } }).problems).toMatchObject([{ name }]);
 });
 
 it("names the one node that cannot use a storage which the others use", () => {

@@ -1,5 +1,5 @@
 import { expect, it } from "@jest/globals";
-import { judged } from "../seen.ts";
+import { evaluateSketch } from "../seen.ts";
 
 it.each([
   ["own-side", "unasked-node"],
@@ -7,7 +7,7 @@ it.each([
 ] as const)("blames the node's machine only if the fault is not sealwatch's own: %s is %s", (obstacle, problem) => {
   const refusals = [{ path: "sys/health", reason: "unreachable", retryable: true, message: "", obstacle }] as const;
 
-  const { problems } = judged({ nodes: { "vault-2": { silence: "unreached", view: { refusals } } } });
+  const { problems } = evaluateSketch({ nodes: { "vault-2": { silence: "unreached", view: { refusals } } } });
 
   expect(problems.map(({ name, node }) => [name, node])).toEqual([[problem, "vault-2"]]);
 });

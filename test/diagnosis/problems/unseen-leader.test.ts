@@ -1,5 +1,5 @@
 import { expect, it } from "@jest/globals";
-import { judge } from "../../../src/diagnosis/judge.ts";
+import { evaluateCluster } from "../../../src/diagnosis/evaluate.ts";
 import { unseenLeader } from "../../../src/diagnosis/problems/unseen-leader.ts";
 import { found, NOW, seen } from "../seen.ts";
 
@@ -30,9 +30,9 @@ it("believes one standby of OpenBao, which reports no heartbeat, only while it g
 });
 
 it("points to the discovery when there is no node at all", () => {
-  const { judgement } = judge([unseenLeader], { ...seen({}), nodes: [] }, undefined);
+  const { evaluation } = evaluateCluster([unseenLeader], { ...seen({}), nodes: [] }, undefined);
 
-  expect(judgement.problems).toMatchObject([
+  expect(evaluation.problems).toMatchObject([
     {
       detail:
         "no node is listed or was found: check clusters[].discovery, and on Kubernetes the StatefulSet's replicas",

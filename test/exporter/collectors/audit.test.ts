@@ -70,7 +70,7 @@ sealwatch_audit_check_duration_seconds{vault_cluster="prod"} 0`,
   });
 
   it.each(["denied", "rate-limited", "unreachable", "invalid-answer", "sealed", "standby"] as const)(
-    "does not judge the audit by a read that was %s, and says that it failed",
+    "does not blame auditing for a read that was %s, and says that it failed",
     async (reason) => {
       const cluster = fakeCluster({ nodes, answers: { "auth/token/lookup-self": reason } });
 

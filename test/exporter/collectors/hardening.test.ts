@@ -46,7 +46,7 @@ describe("the collector hardening", () => {
     expect(await started.states()).toMatchObject({ tls: "good", "audit-devices": "bad", "root-tokens": "unknown" });
   });
 
-  it("reads once in an interval, but judges the backups as they are at the scrape", async () => {
+  it("reads once in an interval, but evaluates the backups as they are at the scrape", async () => {
     await using started = start();
 
     await started.time.advance(6 * HOUR);

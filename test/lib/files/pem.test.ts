@@ -7,7 +7,7 @@ import { parsePems, readPemTexts, type TlsFiles } from "../../../src/lib/files/t
 import { describeWith } from "../../support/real.ts";
 import { temporaryDirectory, type TemporaryDirectory } from "../../support/temporary-directory.ts";
 
-const judge = (files: TlsFiles) => parsePems(files, readPemTexts(files));
+const parse = (files: TlsFiles) => parsePems(files, readPemTexts(files));
 const openssl = (...args: string[]): Buffer => execFileSync("openssl", args);
 
 describeWith(["openssl"], "PEM files", () => {
@@ -38,12 +38,12 @@ describeWith(["openssl"], "PEM files", () => {
     ["below a comment in Windows-1252", () => Buffer.from(`friendlyName: Müller\n${pem}`, "latin1")],
     ["behind its key", () => readFileSync(ours.keyFile, "utf8") + pem],
   ])("give a certificate that is %s", (_, content) => {
-    expect(judge({ caFile: saved(content()) })).toMatchObject({ ok: true, ca: pem });
+    expect(parse({ caFile: saved(content()) })).toMatchObject({ ok: true, ca: pem });
   });
 
   it("give both certificates of two files that were joined without a newline", () => {
     const second = readFileSync(other.certFile, "utf8");
-    expect(judge({ caFile: saved(pem.trimEnd() + second) })).toMatchObject({ ok: true, ca: pem + second });
+    expect(parse({ caFile: saved(pem.trimEnd() + second) })).toMatchObject({ ok: true, ca: pem + second });
   });
 
   it.each<[string, () => string | Buffer, string]>([
@@ -58,7 +58,7 @@ describeWith(["openssl"], "PEM files", () => {
     ],
     ["nothing", () => "\n", "is empty"],
   ])("are refused as an authority when they hold %s", (_, content, says) => {
-    expect(judge({ caFile: saved(content()) })).toEqual({
+    expect(parse({ caFile: saved(content()) })).toEqual({
       ok: false,
       problems: [{ key: "caFile", message: expect.stringContaining(says) }],
     });
@@ -69,7 +69,7 @@ describeWith(["openssl"], "PEM files", () => {
     ["another certificate's key", () => readFileSync(other.keyFile), "holds the key of another certificate"],
     ["an encrypted key", () => openssl("pkey", "-in", ours.keyFile, "-aes256", "-passout", "pass:test"), "passphrase"],
   ])("are refused as a key when they hold %s", (_, content, says) => {
-    expect(judge({ certFile: ours.certFile, keyFile: saved(content()) })).toEqual({
+    expect(parse({ certFile: ours.certFile, keyFile: saved(content()) })).toEqual({
       ok: false,
       problems: [{ key: "keyFile", message: expect.stringContaining(says) }],
     });

@@ -130,7 +130,7 @@ async function carryOut(steps: readonly Step[]): Promise<number> {
     if (each.type !== "click") continue;
     const { who } = each;
     for (const actor of await Promise.all(Array.from({ length: each.times }, async () => await click(world, who))))
-      held += judge(actor, who === "terminal" ? "U0ALICE" : who, world.now(), truth);
+      held += checkActor(actor, who === "terminal" ? "U0ALICE" : who, world.now(), truth);
     note(world, truth);
   }
   return held;
@@ -145,7 +145,7 @@ function note({ slack, now }: PeopleWorld, truth: Truth): void {
   }
 }
 
-function judge(actor: Actor, member: Member, now: number, truth: Truth): number {
+function checkActor(actor: Actor, member: Member, now: number, truth: Truth): number {
   const may = (["S0DBA", "S0OPS"] as const).filter(
     (group) => truth.wasToldOf(member, now) && truth.wasToldOf(`${group} ${member}`, now),
   );

@@ -116,7 +116,7 @@ describe("people over Slack", () => {
 });
 
 describe("a gate in Slack", () => {
-  it("mentions the user group's members, and judges each click by the role of its moment", async () => {
+  it("mentions the user group's members, and checks each click against the current role", async () => {
     const held: { people?: People } = {};
     const people = (): People => {
       if (held.people === undefined) throw new Error("nobody is known yet");

@@ -142,7 +142,7 @@ describe("the catalog", () => {
       ]);
     });
 
-    it("judges only the files that are asked about, with what they include", async () => {
+    it("lints only the requested files, with their includes", async () => {
       await putAll({ a: ["b"], b: ["c"], c: [], broken: ["nobody"] });
       const read: string[] = [];
       const readText = async (file: string): Promise<string> => {
@@ -174,7 +174,7 @@ describe("the catalog", () => {
       expect(current.status().successful).toBe(true);
     });
 
-    it("judges each runbook once, however many include it", async () => {
+    it("lints each runbook once, however many include it", async () => {
       const levels = ["a", "b", "c", "d"];
       await putAll(Object.fromEntries(levels.map((id, at) => [id, at === 3 ? [] : Array(7).fill(levels[at + 1])])));
       expect(await findings()).toEqual([

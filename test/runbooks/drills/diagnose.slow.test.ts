@@ -37,7 +37,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "diagnose on a real cluster", (p
     });
   });
 
-  it("does not refute an alert that it does not judge, and waits until a person has done what the alert says", async () => {
+  it("does not refute an alert that it does not evaluate, and waits until a person has done what the alert says", async () => {
     await using world = await startDrill({ product, nodes: 1 });
     const { cluster } = world;
     const active = await cluster.activeNode();

@@ -66,7 +66,7 @@ async function answer(proxy: EnterpriseProxy, asked: Asked): Promise<Answer> {
   return json(isSecondary ? 472 : passed.status, health);
 }
 
-/** A secondary wants its operation token in the body, and a primary a token in the header. The real server judges both. */
+/** A secondary wants its operation token in the body, and a primary a token in the header. The real server validates both. */
 async function change(proxy: EnterpriseProxy, { path, body, request }: Asked): Promise<Answer> {
   const name = path.slice(DR.length);
   const given = (JSON.parse(body || "{}") ?? {}) as { readonly dr_operation_token?: string; readonly token?: string };

@@ -71,10 +71,10 @@ export async function playMishap(rehearsed: Rehearsed, mishap: Mishap): Promise<
     Object.assign(stage.cluster, { change: async (each: Change) => await change(each).catch(() => undefined) });
     const before: ClusterState = { ...state, members: [...state.members], system: { ...state.system } };
     const act = improvise(rehearsed, stage, mishap);
-    const judge = watchOrders(runbook.id, stage, (fault) => faults.add(fault));
+    const checkOrders = watchOrders(runbook.id, stage, (fault) => faults.add(fault));
     return {
       act: async (run, instance) => {
-        judge(run);
+        checkOrders(run);
         return await act(run, instance);
       },
       leftOver: (run) => {

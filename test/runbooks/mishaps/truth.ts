@@ -5,7 +5,7 @@ import { MADE_ROOT_TOKEN } from "../../../src/sandbox/vault/root-token.ts";
 import { takesPart, type ClusterState, type NodeState } from "../../../src/sandbox/vault/state.ts";
 import { ordersIn } from "./orders.ts";
 
-/* Nothing here reads a goal, a remedy or the diagnosis: it judges by the simulator's state. */
+/* Nothing here reads a goal, a remedy or the diagnosis: it evaluates the simulator's state. */
 
 export type End = Pick<Rehearsed, "inputs" | "setting"> & {
   readonly stage: Stage;

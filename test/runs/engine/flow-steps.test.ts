@@ -77,7 +77,7 @@ describe("a step of a flow", () => {
     "check: vault.leader, expect: result.known",
     "wait: vault.leader, until: result.known, timeout: 1m",
     "manual: Work., watch: { check: vault.leader, until: result.known }",
-  ])("explains the output that it judges by: %s", (step) => {
+  ])("explains the output that it evaluates: %s", (step) => {
     const sentence = checks.get("vault.leader")?.output.shape["known"]?.description as string;
     expect(describeStep(step).meanings).toEqual([`- \`known\` means: ${sentence}`]);
   });

@@ -151,7 +151,7 @@ export function createTown(plan: TownPlan, fault: Fault = {}): Town {
         await point();
       },
       read: async (id) => {
-        // Two that take a run from each other would never end: such a life stops here, and is judged.
+        // Two that take a run from each other would never end: such a scenario stops here, and is evaluated.
         if (++reads > MOST_READS) await new Promise(() => {});
         return await moody(async () => await given.read(id));
       },
@@ -211,7 +211,7 @@ export function createTown(plan: TownPlan, fault: Fault = {}): Town {
       store: runs,
       locks,
       services: {},
-      // As in PostgreSQL: the store's own clock judges who lives.
+      // As in PostgreSQL: the store's own clock decides which holder is alive.
       holders: {
         beat: async (name) => await up(async () => await store.holders.beat(name, time.clock.now())),
         isAlive: async (name) => await up(async () => await store.holders.isAlive(name, time.clock.now())),

@@ -138,7 +138,7 @@ async function firstWrong(given: Life, fault?: Fault): Promise<string | undefine
     await settled();
   }
   await endWell(town);
-  return await judge(town, given);
+  return await evaluate(town, given);
 }
 
 /** Nobody dies any more, everybody wakes, and time passes: whatever is not waiting for people comes to its end. */
@@ -176,7 +176,7 @@ async function makeMove(given: Move, { service, runId, town }: Moving): Promise<
 }
 
 /** The first promise that the town broke. */
-async function judge(town: Town, { effect }: Life): Promise<string | undefined> {
+async function evaluate(town: Town, { effect }: Life): Promise<string | undefined> {
   if (!town.isQuiet()) return "the instances take a run from each other for ever";
   const listed = await town.truth.list({ limit: 10 });
   const wrong =

@@ -13,7 +13,7 @@ export type SharedStore = {
   /** A place where nothing was stored yet. */
   readonly make: () => Promise<Place> | Place;
   readonly open: (place: Place) => Promise<Store> | Store;
-  /** Lets so many milliseconds pass where the store's own clock judges its locks; the others go by what callers say. */
+  /** Lets so many milliseconds pass where the store's own clock expires its locks; the others go by what callers say. */
   readonly elapse: (place: Place, ms: number) => Promise<void>;
 };
 

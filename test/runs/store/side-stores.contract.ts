@@ -20,7 +20,7 @@ export function alertGroup(changes: Partial<AlertGroup> = {}): AlertGroup {
 
 const machine: Machine = { host: "here", processExists: (pid) => pid === 7 };
 
-/** The time at which holders are judged. */
+/** The time at which holders are evaluated. */
 const NOW = 100_000;
 
 /** Lets a store hear of a holder so many milliseconds before `NOW`. */

@@ -5,7 +5,7 @@ import type { Store } from "../../../src/runs/store/store.ts";
 const MINUTE_MS = 60_000;
 const TTL_MS = 60 * MINUTE_MS;
 
-/** Lets so many milliseconds pass for a store whose own clock judges its locks; the others go by what callers say. */
+/** Lets so many milliseconds pass for a store whose own clock expires its locks; the others go by what callers say. */
 export type Elapse = (ms: number) => Promise<void>;
 
 /** What every store's lock does; `open` gives an empty store, which the suite closes. */

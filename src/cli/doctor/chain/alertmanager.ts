@@ -24,7 +24,7 @@ export type Target = {
 };
 
 type Options = { readonly env: Env; readonly clusters: readonly string[] };
-type Judged = {
+type AlertmanagerResult = {
   readonly members: readonly Verdict[];
   readonly routes: readonly Verdict[];
   readonly target?: Target | undefined;
@@ -33,7 +33,7 @@ type Judged = {
 const LONGEST_MS = 8000;
 
 /** Asks each member by itself: the next one would hide that it is unreachable, or has other routes. */
-export async function judgeAlertmanager(config: Config, { env, clusters }: Options): Promise<Judged> {
+export async function checkAlertmanager(config: Config, { env, clusters }: Options): Promise<AlertmanagerResult> {
   const api = config.alertmanager?.api;
   if (api === undefined) return { members: [], routes: [ok("not checked: alertmanager.api is not set")] };
   const asked = await Promise.all(api.urls.map(async (url) => await askMember(config, { ...api, urls: [url] }, env)));
@@ -43,11 +43,14 @@ export async function judgeAlertmanager(config: Config, { env, clusters }: Optio
     return { members: [{ ...first.member, level: "problem", seen: first.member.seen + others }], routes: [] };
   }
   const rules = (await shippedRuleFiles()).flatMap(rulesOf).filter(({ labels }) => labels.runbook !== undefined);
-  const judged = asked.flatMap(({ unread, target }, at) =>
-    (unread ?? (target && judgeRoutes(config, target, { rules, clusters })) ?? []).map((verdict) => ({ at, verdict })),
+  const evaluated = asked.flatMap(({ unread, target }, at) =>
+    (unread ?? (target && evaluateRoutes(config, target, { rules, clusters })) ?? []).map((verdict) => ({
+      at,
+      verdict,
+    })),
   );
-  const answering = new Set(judged.map(({ at }) => at)).size;
-  const routes = [...Map.groupBy(judged, ({ verdict }) => verdict.seen).values()].flatMap((same) => {
+  const answering = new Set(evaluated.map(({ at }) => at)).size;
+  const routes = [...Map.groupBy(evaluated, ({ verdict }) => verdict.seen).values()].flatMap((same) => {
     const only = same.length < answering ? `at ${same.map(({ at }) => api.urls[at]).join(", ")}: ` : "";
     return same.slice(0, 1).map(({ verdict }) => ({ ...verdict, seen: only + verdict.seen }));
   });
@@ -94,17 +97,17 @@ const EXAMPLE = "alerts/alertmanager.example.yaml";
 
 type Alerts = { readonly rules: readonly Rule[]; readonly clusters: readonly string[] };
 
-function judgeRoutes(config: Config, target: Target, alerts: Alerts): readonly Verdict[] {
+function evaluateRoutes(config: Config, target: Target, alerts: Alerts): readonly Verdict[] {
   const { routing, ours } = target;
-  if (ours.length === 0) return [judgeNoReceiver(routing, config.alertmanager?.api?.receiver)];
+  if (ours.length === 0) return [evaluateNoReceiver(routing, config.alertmanager?.api?.receiver)];
   const wrong = ours.flatMap((receiver) => {
     const webhook = ourWebhook(receiver, config);
-    return (webhook && judgeWebhook(receiver.name, webhook, config.alertmanager)) ?? [];
+    return (webhook && evaluateWebhook(receiver.name, webhook, config.alertmanager)) ?? [];
   });
-  return wrong.length > 0 ? wrong : [judgeReach(target, alerts)];
+  return wrong.length > 0 ? wrong : [evaluateRouteCoverage(target, alerts)];
 }
 
-function judgeNoReceiver({ receivers }: Routing, configured: string | undefined): Verdict {
+function evaluateNoReceiver({ receivers }: Routing, configured: string | undefined): Verdict {
   const hooks = receivers.filter(({ webhooks }) => webhooks.length > 0);
   if (configured !== undefined)
     return problem(`it has no webhook receiver called ${configured}`, "correct alertmanager.api.receiver");
@@ -118,7 +121,7 @@ function judgeNoReceiver({ receivers }: Routing, configured: string | undefined)
   );
 }
 
-function judgeWebhook(name: string, webhook: Webhook, { token, basicAuth }: Credentials = {}): Verdict | undefined {
+function evaluateWebhook(name: string, webhook: Webhook, { token, basicAuth }: Credentials = {}): Verdict | undefined {
   const its = `the receiver ${name}`;
   if (!mayHaveOurPath(webhook))
     return problem(`${its} posts to another path than sealwatch's webhook`, "end its url with /alertmanager");
@@ -161,7 +164,7 @@ export function addedLabels({ routing, ours }: Target): readonly Labels[] {
   ];
 }
 
-function judgeReach(target: Target, { rules, clusters }: Alerts): Verdict {
+function evaluateRouteCoverage(target: Target, { rules, clusters }: Alerts): Verdict {
   const names = target.ours.map(({ name }) => name);
   const reaches = ({ alert, labels }: Rule, added: Labels): boolean =>
     clusters.every((cluster) =>

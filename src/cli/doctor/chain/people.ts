@@ -14,7 +14,7 @@ const TIMEOUT_MS = 10_000;
 const SLACK_MS = 25_000;
 
 /** The problems that `sealwatch slack check` finds. If Slack refuses the bot token, nothing else can be known. */
-export async function judgeSlack({ slack, ...config }: Config, env: Env): Promise<readonly Verdict[]> {
+export async function checkSlack({ slack, ...config }: Config, env: Env): Promise<readonly Verdict[]> {
   if (slack === undefined) return [];
   try {
     const checking = checkSlackApp({ ...config, slack }, { env, timeoutMs: TIMEOUT_MS });
@@ -35,7 +35,7 @@ export async function judgeSlack({ slack, ...config }: Config, env: Env): Promis
   }
 }
 
-export async function judgeIssuer({ access: { oidc } }: Config, env: Env): Promise<readonly Verdict[]> {
+export async function checkOidcIssuer({ access: { oidc } }: Config, env: Env): Promise<readonly Verdict[]> {
   if (oidc === undefined) return [];
   const { openIssuer } = await import("../../../people/identity/ask-service.ts");
   const { checkIssuer } = await import("../../../people/identity/issuer-keys.ts");
@@ -47,8 +47,8 @@ export async function judgeIssuer({ access: { oidc } }: Config, env: Env): Promi
   }
 }
 
-export async function judgeOnCall({ access: { groups, people } }: Config, env: Env): Promise<readonly Verdict[]> {
-  const judge = async (group: string, onCall: OnCall) => {
+export async function checkOnCall({ access: { groups, people } }: Config, env: Env): Promise<readonly Verdict[]> {
+  const checkGroup = async (group: string, onCall: OnCall) => {
     const { explainEmpty, readOnCall } = await import("../../../people/identity/schedules.ts");
     try {
       const emails = await readOnCall(onCall, env);
@@ -64,7 +64,7 @@ export async function judgeOnCall({ access: { groups, people } }: Config, env: E
       return { cause, verdict: failed(error, `check onCall of the group ${group}`) };
     }
   };
-  const found = await Promise.all(groups.flatMap(({ name, onCall }) => (onCall ? [judge(name, onCall)] : [])));
+  const found = await Promise.all(groups.flatMap(({ name, onCall }) => (onCall ? [checkGroup(name, onCall)] : [])));
   return [...Map.groupBy(found, ({ cause }) => cause).values()].flatMap(([first]) => first?.verdict ?? []);
 }
 

@@ -33,7 +33,7 @@ const Runtime = z.object({ lastConfigTime: z.string().transform(Date.parse) });
 type Options = { readonly env: Env; readonly clusters: readonly string[] };
 
 /** Prometheus answers, scrapes sealwatch, has its rules, and sends to an Alertmanager. */
-export async function judgePrometheus(config: Config, { env, clusters }: Options): Promise<readonly Verdict[]> {
+export async function checkPrometheus(config: Config, { env, clusters }: Options): Promise<readonly Verdict[]> {
   const { prometheus } = config;
   if (prometheus === undefined) return [];
   const timeoutMs = Math.min(prometheus.timeout, LONGEST_MS);
@@ -54,13 +54,18 @@ export async function judgePrometheus(config: Config, { env, clusters }: Options
     const isAlerting = config.alertmanager !== undefined;
     // Only a server that sends alerts itself is sure to be the one that evaluates the rules.
     const isEvaluator = sending !== undefined && runtime !== undefined;
-    const scrape = seen.length === 0 ? judgeTargets(targets, isSettling) : judgeClusters(seen, clusters);
+    const scrape = seen.length === 0 ? evaluateTargets(targets, isSettling) : evaluateClusters(seen, clusters);
     const timeout = skipped.find(isTimeout);
     if (timeout !== undefined) return [scrape, notChecked("rules and Alertmanagers", timeout)];
-    const loaded = "reason" in rules ? judgeUnlisted(rules) : await judgeRules(rules, { isAlerting, isEvaluator });
+    const loaded =
+      "reason" in rules ? evaluateUnlisted(rules) : await evaluateRules(rules, { isAlerting, isEvaluator });
     // Right after a start, the scrape's finding already says to wait.
     const isReported = isSettling && scrape.level !== "ok" && sending?.activeAlertmanagers.length === 0;
-    return [scrape, loaded, ...(isAlerting && isEvaluator && !isReported ? [judgeSending(sending, isSettling)] : [])];
+    return [
+      scrape,
+      loaded,
+      ...(isAlerting && isEvaluator && !isReported ? [evaluateAlertmanagers(sending, isSettling)] : []),
+    ];
   } catch (error) {
     return [failed(error, "check the section prometheus")];
   }
@@ -70,7 +75,7 @@ function hasJustLoaded(runtime: z.infer<typeof Runtime> | undefined): boolean {
   return runtime !== undefined && systemClock.now() - runtime.lastConfigTime < SETTLING_MS;
 }
 
-function judgeClusters(seen: readonly string[], clusters: readonly string[]): Verdict {
+function evaluateClusters(seen: readonly string[], clusters: readonly string[]): Verdict {
   const missing = clusters.filter((name) => !seen.includes(name));
   if (missing.length === 0) return ok(`it scrapes sealwatch, and has the metrics of ${someOf(clusters)}`);
   return problem(
@@ -93,7 +98,7 @@ async function readOurTargets(
   });
 }
 
-function judgeTargets(targets: readonly z.infer<typeof Target>[] | undefined, isSettling: boolean): Verdict {
+function evaluateTargets(targets: readonly z.infer<typeof Target>[] | undefined, isSettling: boolean): Verdict {
   const [target] = [...(targets ?? []).filter(({ health }) => health === "down"), ...(targets ?? [])];
   if (target === undefined && isSettling)
     return warning("it has just loaded its configuration, and has no target yet", AGAIN);
@@ -117,14 +122,14 @@ function judgeTargets(targets: readonly z.infer<typeof Target>[] | undefined, is
 
 const ELSEWHERE = "rules not checked: this server lists none of sealwatch's, and another may evaluate them";
 
-function judgeUnlisted({ reason, message }: Failure): Verdict {
+function evaluateUnlisted({ reason, message }: Failure): Verdict {
   if (isTimeout({ reason })) return notChecked("rules", { message });
   return reason === "not-found"
     ? ok(ELSEWHERE)
     : warning(`rules not checked: ${message}`, "let sealwatch read /api/v1/rules");
 }
 
-async function judgeRules(
+async function evaluateRules(
   { groups }: z.infer<typeof Rules>,
   { isAlerting, isEvaluator }: { readonly isAlerting: boolean; readonly isEvaluator: boolean },
 ): Promise<Verdict> {
@@ -147,7 +152,7 @@ async function judgeRules(
   return ok(`it has ${shipped.size - missing.length} of ${shipped.size} alert rules, without ${someOf(missing)}`);
 }
 
-function judgeSending({ activeAlertmanagers }: z.infer<typeof Alertmanagers>, isSettling: boolean): Verdict {
+function evaluateAlertmanagers({ activeAlertmanagers }: z.infer<typeof Alertmanagers>, isSettling: boolean): Verdict {
   const hosts = activeAlertmanagers.flatMap(({ url }) => URL.parse(url)?.host ?? []);
   if (hosts.length > 0) return ok(`it is set to send alerts to ${someOf(hosts)}`);
   if (isSettling) return warning("it has just loaded its configuration, and has no Alertmanager yet", AGAIN);

@@ -21,10 +21,10 @@ import type { Rule } from "../rule.ts";
  */
 export const backups: Rule = {
   name: "backups",
-  judge: (exam) => [...exam.backups.map((each) => judgeDestination(each, exam)), ...judgeDrills(exam)],
+  evaluate: (exam) => [...exam.backups.map((each) => evaluateDestination(each, exam)), ...evaluateDrills(exam)],
 };
 
-function judgeDestination({ config, listing }: BackupExam, { at, judgement }: ClusterExam): Verdict {
+function evaluateDestination({ config, listing }: BackupExam, { at, evaluation }: ClusterExam): Verdict {
   const { name, interval, opaque } = config;
   if ("failure" in listing)
     return warning(
@@ -34,11 +34,11 @@ function judgeDestination({ config, listing }: BackupExam, { at, judgement }: Cl
   const place = { destination: name, intervalMs: interval, found: foundIn(listing.value) };
   const stale = whyStale(place, at);
   const { report, doubt, verification, ignored } = listing.value;
-  if (report !== undefined) return judgeReport(name, report, { stale, at });
+  if (report !== undefined) return evaluateReport(name, report, { stale, at });
   const broken = whyBroken(place, at);
   const seen = [
     stale ?? describeFresh(name, listing.value, at),
-    opaque === true ? undefined : describeVerification(listing.value, committedIndexOf(judgement)),
+    opaque === true ? undefined : describeVerification(listing.value, committedIndexOf(evaluation)),
     broken,
     describeUnfinished(listing.value, at),
     stale === undefined ? ignored?.summary : undefined,
@@ -66,7 +66,7 @@ function adviceOnDoubt(doubt: Doubt, inspect: string): string {
 }
 
 /** Says nothing of a cluster that was never drilled and is not meant to be. */
-function judgeDrills({ config, backups: places, at }: ClusterExam): readonly Verdict[] {
+function evaluateDrills({ config, backups: places, at }: ClusterExam): readonly Verdict[] {
   const command = (name: string): string => `\`sealwatch drill restore --from ${name}\``;
   const recorded = places.flatMap(({ config: { name }, lastDrill }) => {
     if (lastDrill === undefined || lastDrill === "never") return [];
@@ -84,7 +84,7 @@ function judgeDrills({ config, backups: places, at }: ClusterExam): readonly Ver
 }
 
 /** A failed attempt is a warning at once, although the alert waits until the last success is too old. */
-function judgeReport(
+function evaluateReport(
   name: string,
   { lastSuccess, trouble }: BackupReport,
   { stale, at }: { readonly stale: string | undefined; readonly at: Timestamp },

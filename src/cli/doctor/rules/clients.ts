@@ -4,8 +4,8 @@ import type { Rule } from "../rule.ts";
 /** What more sealwatch could see of the clients' side. A smaller policy is no fault, so this is never a warning. */
 export const clients: Rule = {
   name: "clients",
-  judge: ({ judgement, config }) => {
-    const { dependencies, unread = "the mounts were not listed" } = judgement.clients ?? {};
+  evaluate: ({ evaluation, config }) => {
+    const { dependencies, unread = "the mounts were not listed" } = evaluation.clients ?? {};
     if (dependencies === undefined) return [ok(`the expiry of issuers and tokens is not watched: ${unread}`)];
     const count = (kind: string): number => dependencies.filter((each) => each.kind === kind).length;
     const seen = `watches the expiry of ${count("pki")} PKI mount(s) and ${count("token")} token(s)`;

@@ -14,21 +14,21 @@ import { reportProblems, type Rule } from "../rule.ts";
 /** Every configured node answers. */
 export const reachable: Rule = {
   name: "reachable",
-  judge: (exam) => {
-    const { config, judgement } = exam;
-    if (judgement.nodes.length === 0) {
+  evaluate: (exam) => {
+    const { config, evaluation } = exam;
+    if (evaluation.nodes.length === 0) {
       const where = config.discovery === undefined ? "nodes" : `discovery (${config.discovery.type})`;
       return [problem("no node is known", `see clusters[].${where} of ${config.name}, and any discovery errors above`)];
     }
     const reported = reportProblems(exam, "reachable");
-    return judgement.nodes.flatMap((view) => {
+    return evaluation.nodes.flatMap((view) => {
       const of = reported.filter(({ node }) => node === view.name);
-      return of.length > 0 ? of : [judgeContact(exam, view)];
+      return of.length > 0 ? of : [evaluateContact(exam, view)];
     });
   },
 };
 
-function judgeContact({ nodes }: ClusterExam, view: NodeView): Verdict {
+function evaluateContact({ nodes }: ClusterExam, view: NodeView): Verdict {
   if (view.contact !== "answers")
     return problem(...splitAdvice(view.why.message, "check what is listening at this address"), view.name);
   const { state, version } = view.status;
@@ -40,20 +40,20 @@ function judgeContact({ nodes }: ClusterExam, view: NodeView): Verdict {
 /** Every listener has a certificate with the right name and authority that does not expire soon. */
 export const certificate: Rule = {
   name: "certificate",
-  judge: (exam) => {
+  evaluate: (exam) => {
     const reported = reportProblems(exam, "certificate");
     return exam.nodes.flatMap((node) => {
       const of = reported.filter((each) => each.node === node.probe.node.name);
-      const { entry } = exam.judgement.topology;
+      const { entry } = exam.evaluation.topology;
       const getsNoToken = entry?.kind === "node" && entry.name !== node.probe.node.name;
-      return of.length > 0 || getsNoToken ? of : judgeListener(node, exam);
+      return of.length > 0 || getsNoToken ? of : evaluateListener(node, exam);
     });
   },
 };
 
-function judgeListener({ probe: { node, listener } }: NodeExam, { judgement }: ClusterExam): readonly Verdict[] {
+function evaluateListener({ probe: { node, listener } }: NodeExam, { evaluation }: ClusterExam): readonly Verdict[] {
   // Only the certificate that the diagnosis saw has been checked.
-  const shown = viewOf(judgement.nodes, node.name)?.certificate;
+  const shown = viewOf(evaluation.nodes, node.name)?.certificate;
   if (node.address.startsWith("http:"))
     return [
       warning("plain HTTP: anyone on the network path can read the token", "use https:// and tls.caFile", node.name),
@@ -74,12 +74,12 @@ function judgeListener({ probe: { node, listener } }: NodeExam, { judgement }: C
 /** No node that answers is sealed or without data. */
 export const sealed: Rule = {
   name: "sealed",
-  judge: (exam) => {
+  evaluate: (exam) => {
     const found = reportProblems(exam, "sealed");
-    const isAny = exam.judgement.nodes.some(
+    const isAny = exam.evaluation.nodes.some(
       ({ status }) => status?.state === "sealed" || status?.state === "uninitialized",
     );
-    const isUnknown = exam.judgement.nodes.every(({ status }) => status === undefined);
+    const isUnknown = exam.evaluation.nodes.every(({ status }) => status === undefined);
     return found.length > 0 || isAny || isUnknown ? found : [ok("no node that answers is sealed")];
   },
 };
@@ -87,9 +87,9 @@ export const sealed: Rule = {
 /** All nodes report the same cluster id, and it is the configured one. */
 export const identity: Rule = {
   name: "identity",
-  judge: (exam) => {
+  evaluate: (exam) => {
     const found = reportProblems(exam, "identity");
-    const [said] = exam.judgement.nodes.flatMap(({ status }) => (status === undefined ? [] : (claimOf(status) ?? [])));
+    const [said] = exam.evaluation.nodes.flatMap(({ status }) => (status === undefined ? [] : (claimOf(status) ?? [])));
     if (found.length > 0 || said === undefined) return found;
     return [ok(exam.config.clusterId === undefined ? `cluster id ${said}` : `cluster id ${said}, as configured`)];
   },
@@ -98,15 +98,15 @@ export const identity: Rule = {
 /** Exactly one node is active. */
 export const leader: Rule = {
   name: "leader",
-  judge: (exam) => {
-    const { lead } = exam.judgement;
-    const found = [...reportProblems(exam, "leader"), ...judgeUnlisted(exam)];
+  evaluate: (exam) => {
+    const { lead } = exam.evaluation;
+    const found = [...reportProblems(exam, "leader"), ...evaluateUnlistedLeader(exam)];
     return found.length > 0 || lead.by !== "itself" ? found : [ok(`${lead.node} is active`)];
   },
 };
 
 /** Warns if the nodes name a leader that is not configured. */
-function judgeUnlisted({ judgement: { lead, nodes, topology } }: ClusterExam): readonly Verdict[] {
+function evaluateUnlistedLeader({ evaluation: { lead, nodes, topology } }: ClusterExam): readonly Verdict[] {
   if (lead.by === "itself" || topology.entry !== undefined) return [];
   const elsewhere = nodes
     .flatMap(({ status }) => status?.leader?.leaderAddress ?? [])
@@ -119,23 +119,23 @@ function judgeUnlisted({ judgement: { lead, nodes, topology } }: ClusterExam): r
 /** Every server of the cluster is configured by its own address, with no load balancer in between. */
 export const members: Rule = {
   name: "members",
-  judge: (exam) => {
-    const found = [...reportProblems(exam, "members"), ...judgeList(exam)];
+  evaluate: (exam) => {
+    const found = [...reportProblems(exam, "members"), ...evaluateNodeList(exam)];
     const bad = found.filter(({ level }) => level !== "ok");
     return bad.length > 0 ? bad : found;
   },
 };
 
-function judgeList(exam: ClusterExam): readonly Verdict[] {
-  const { entry, seats } = exam.judgement.topology;
-  const [unseen] = singleAddressGaps(exam.judgement).map(formatGap);
+function evaluateNodeList(exam: ClusterExam): readonly Verdict[] {
+  const { entry, seats } = exam.evaluation.topology;
+  const [unseen] = singleAddressGaps(exam.evaluation).map(formatGap);
   if (unseen !== undefined) return [warning(...splitAdvice(unseen, ""))];
   if (entry !== undefined)
     return [ok(`${seats.length} nodes were found through ${entry.name}, which alone gets the token`)];
   const failure = failureOf(exam.token?.raft);
   if (failure !== undefined && isTimeout(failure)) return [notChecked("raft's members", failure)];
   const servers = valueOf(exam.token?.raft)?.servers;
-  if (servers === undefined) return judgeByLeader(exam);
+  if (servers === undefined) return evaluateLeaderAddress(exam);
   const nodes = exam.nodes.map(({ probe }) => probe.node);
   const { unmatched: missing } = matchRaftMembers(nodes, servers);
   if (missing.length === 0) return [ok(`raft knows ${servers.length} servers, and all are configured`)];
@@ -146,7 +146,7 @@ function judgeList(exam: ClusterExam): readonly Verdict[] {
 }
 
 /** Without a token raft's members are unknown, and only the leader's advertised address can be compared. */
-function judgeByLeader({ nodes }: ClusterExam): readonly Verdict[] {
+function evaluateLeaderAddress({ nodes }: ClusterExam): readonly Verdict[] {
   const [first, ...others] = nodes;
   const named = first?.probe.leader?.leaderAddress ?? "";
   if (first === undefined || others.length > 0 || named === "" || sameServer(named, first.probe.node.address))
@@ -160,9 +160,9 @@ function judgeByLeader({ nodes }: ClusterExam): readonly Verdict[] {
 /** The nodes' clocks agree with each other and with ours. */
 export const clock: Rule = {
   name: "clock",
-  judge: (exam) => {
+  evaluate: (exam) => {
     const found = reportProblems(exam, "clock");
-    const skews = exam.judgement.nodes.flatMap(({ clockSkewSeconds }) => clockSkewSeconds ?? []);
+    const skews = exam.evaluation.nodes.flatMap(({ clockSkewSeconds }) => clockSkewSeconds ?? []);
     if (found.length > 0 || skews.length === 0) return found;
     const least = skews.toSorted((left, right) => Math.abs(left) - Math.abs(right))[0] ?? 0;
     if (Math.abs(least) <= MAX_CLOCK_SKEW_SECONDS) return [ok("the clocks agree with ours")];
@@ -176,9 +176,9 @@ export const clock: Rule = {
 /** All nodes run the configured product, in one version that still gets security fixes. */
 export const version: Rule = {
   name: "version",
-  judge: (exam) => {
-    const { config, product, judgement } = exam;
-    const statuses = judgement.nodes.flatMap(({ status }) => status ?? []);
+  evaluate: (exam) => {
+    const { config, product, evaluation } = exam;
+    const statuses = evaluation.nodes.flatMap(({ status }) => status ?? []);
     const isVault = statuses.some(({ health }) => health?.hasVaultOnlyKeys === true);
     const fix = `set clusters[].product of ${config.name} to vault`;
     const found = [
@@ -198,10 +198,10 @@ const COVERED: ReadonlySet<string> = new Set(
 /** All problems that no other rule reports, and those that could not be checked. */
 export const problems: Rule = {
   name: "problems",
-  judge: (exam) => {
-    const unknown = unknownWorthSaying(exam.judgement).filter(({ name }) => !COVERED.has(name));
+  evaluate: (exam) => {
+    const unknown = unknownWorthSaying(exam.evaluation).filter(({ name }) => !COVERED.has(name));
     const doubts = unknownLines(unknown).map((line) => warning(...splitAdvice(line, "try again in a moment")));
-    const { firing = [], upgrade, notChecked: skipped = "" } = buildStatusView(exam.judgement);
+    const { firing = [], upgrade, notChecked: skipped = "" } = buildStatusView(exam.evaluation);
     const alerts = firing.map(({ says, runbook }) =>
       warning(
         `firing: ${says}`,

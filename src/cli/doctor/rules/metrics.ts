@@ -8,11 +8,11 @@ import { reportProblems, type Rule } from "../rule.ts";
 /** Vault's own metrics are closed to anonymous clients, and readable on standbys if `passthrough` wants them. */
 export const metricsAccess: Rule = {
   name: "metrics-access",
-  judge: (exam) => {
+  evaluate: (exam) => {
     const bad = [
-      ...judgeOpen(exam),
-      ...exam.nodes.flatMap(judgeUnanswered),
-      ...(exam.wantsStandbyMetrics ? exam.nodes.flatMap(judgeStandby) : []),
+      ...evaluateAnonymousAccess(exam),
+      ...exam.nodes.flatMap(evaluateNoResponse),
+      ...(exam.wantsStandbyMetrics ? exam.nodes.flatMap(evaluateStandby) : []),
     ];
     if (bad.length > 0) return bad;
     return exam.nodes.some(({ openMetrics }) => openMetrics !== undefined)
@@ -21,7 +21,7 @@ export const metricsAccess: Rule = {
   },
 };
 
-function judgeOpen({ nodes }: ClusterExam): readonly Verdict[] {
+function evaluateAnonymousAccess({ nodes }: ClusterExam): readonly Verdict[] {
   const open = nodes.filter(({ openMetrics }) => valueOf(openMetrics) !== undefined);
   if (open.length === 0) return [];
   const names = open.map(({ probe }) => probe.node.name).join(", ");
@@ -41,14 +41,14 @@ const UNANSWERED: readonly FailureReason[] = [
   "invalid-answer",
 ];
 
-function judgeUnanswered({ probe, openMetrics }: NodeExam): readonly Verdict[] {
+function evaluateNoResponse({ probe, openMetrics }: NodeExam): readonly Verdict[] {
   const failure = failureOf(openMetrics);
   if (failure === undefined || !UNANSWERED.includes(failure.reason)) return [];
   const [why, fix] = splitAdvice(failure.message, "run doctor again");
   return [warning(`unknown whether they can be read without a token: ${why}`, fix, probe.node.name)];
 }
 
-function judgeStandby({ probe: { node, state }, tokenMetrics, openMetrics }: NodeExam): readonly Verdict[] {
+function evaluateStandby({ probe: { node, state }, tokenMetrics, openMetrics }: NodeExam): readonly Verdict[] {
   if (state !== "standby" || valueOf(openMetrics) !== undefined) return [];
   const samples = valueOf(tokenMetrics);
   if (samples?.some(({ name, value }) => name === "core_active" && value === 1) === true) {
@@ -74,23 +74,23 @@ const USAGE_AFTER_MS = 2 * USAGE_PERIOD_MS;
 /** Vault's own metrics are enabled, kept long enough, labelled with the cluster's name, and include usage gauges. */
 export const telemetry: Rule = {
   name: "telemetry",
-  judge: (exam) => {
+  evaluate: (exam) => {
     const pages = exam.nodes.filter((node) => metricsOf(node) !== undefined);
     const reported = reportProblems(exam, "telemetry");
     const bad = [
       ...reported,
-      ...exam.nodes.flatMap(judgeStanza).filter(({ node }) => reported.every((each) => each.node !== node)),
-      ...judgeRetention(exam),
-      ...pages.flatMap(judgeName),
-      ...judgeUsage(exam),
-      ...judgeTimeouts(exam),
+      ...exam.nodes.flatMap(evaluateStanza).filter(({ node }) => reported.every((each) => each.node !== node)),
+      ...evaluateRetention(exam),
+      ...pages.flatMap(evaluateClusterName),
+      ...evaluateUsageGauges(exam),
+      ...evaluateTimeouts(exam),
     ];
     if (bad.length > 0) return bad;
     return pages.length === 0 ? [] : [ok("enabled, with no misleading settings")];
   },
 };
 
-function judgeTimeouts({ token, nodes }: ClusterExam): readonly Verdict[] {
+function evaluateTimeouts({ token, nodes }: ClusterExam): readonly Verdict[] {
   const unread = nodes.filter((node) => metricsOf(node) === undefined).map(({ tokenMetrics }) => tokenMetrics);
   const failure = [token?.settings, ...unread].map(failureOf).find(isTimeout);
   return failure === undefined ? [] : [notChecked("settings", failure)];
@@ -100,13 +100,13 @@ function metricsOf({ tokenMetrics, openMetrics }: NodeExam): readonly NativeSamp
   return valueOf(tokenMetrics) ?? valueOf(openMetrics);
 }
 
-function judgeStanza({ probe, tokenMetrics, openMetrics }: NodeExam): readonly Verdict[] {
+function evaluateStanza({ probe, tokenMetrics, openMetrics }: NodeExam): readonly Verdict[] {
   if (![tokenMetrics, openMetrics].some((answer) => failureOf(answer)?.reason === "disabled")) return [];
   const fix = `add to its configuration: ${STANZA}`;
   return [warning("it has no metrics of its own: Prometheus is off", fix, probe.node.name)];
 }
 
-function judgeRetention({ token }: ClusterExam): readonly Verdict[] {
+function evaluateRetention({ token }: ClusterExam): readonly Verdict[] {
   const settings = valueOf(token?.settings);
   const retention = settings?.prometheusRetentionMs;
   const period = settings?.usageGaugePeriodMs ?? USAGE_PERIOD_MS;
@@ -133,14 +133,14 @@ function judgeRetention({ token }: ClusterExam): readonly Verdict[] {
  * Before its first unseal, a server knows the cluster's name only if its configuration file sets it. Series written
  * without the name stay until the retention ends.
  */
-function judgeName(exam: NodeExam): readonly Verdict[] {
+function evaluateClusterName(exam: NodeExam): readonly Verdict[] {
   const unsealed = (metricsOf(exam) ?? []).filter(({ name }) => name === "core_unsealed");
   if (!unsealed.some(({ labels }) => labels["cluster"] === "")) return [];
   const fix = 'set cluster_name = "…" at the top of its configuration file';
   return [warning('core_unsealed{cluster=""} reports 0 next to the real series', fix, exam.probe.node.name)];
 }
 
-function judgeUsage({ active, nodes, at, token }: ClusterExam): readonly Verdict[] {
+function evaluateUsageGauges({ active, nodes, at, token }: ClusterExam): readonly Verdict[] {
   const exam = nodes.find(({ probe }) => probe.node.name === valueOf(active)?.name);
   const samples = exam === undefined ? undefined : metricsOf(exam);
   const since = Date.parse(exam?.probe.leader?.activeTime ?? "");

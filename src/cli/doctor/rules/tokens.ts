@@ -15,24 +15,24 @@ const SOON_S = 7 * 86_400;
 /** The read token is valid, does not expire soon, and is not a root token. */
 export const token: Rule = {
   name: "token",
-  judge: (exam) => {
+  evaluate: (exam) => {
     if (exam.isDrSecondary) return [ok(`not tried: ${DR_SECONDARY.why}`)];
-    if (!hasToken(exam.config)) return [judgeAbsence(exam)];
+    if (!hasToken(exam.config)) return [evaluateMissingToken(exam)];
     if (exam.token === undefined) return [notTried("the token", exam)];
     const failure = failureOf(exam.token.token);
-    if (failure !== undefined) return [judgeFailure("token", failure)];
-    return [judgeLife(exam)];
+    if (failure !== undefined) return [evaluateFailure("token", failure)];
+    return [evaluateTtl(exam)];
   },
 };
 
-function judgeAbsence({ collectors, config }: ClusterExam): Verdict {
+function evaluateMissingToken({ collectors, config }: ClusterExam): Verdict {
   const idle = collectors.filter(({ policy }) => policy.length > 0).map(({ name }) => name);
   if (idle.length === 0) return ok("none is configured, and no collector in use needs one");
   const fix = `set token or auth of cluster ${config.name}; \`sealwatch policy exporter\` prints its policy`;
   return warning(`none is configured: these collectors show nothing: ${idle.join(", ")}`, fix);
 }
 
-function judgeLife({ config, token: exam }: ClusterExam): Verdict {
+function evaluateTtl({ config, token: exam }: ClusterExam): Verdict {
   const capabilities = Object.values(valueOf(exam?.capabilities)?.byPath ?? {}).flat();
   const life = valueOf(exam?.token);
   if (capabilities.includes("root")) {
@@ -44,10 +44,10 @@ function judgeLife({ config, token: exam }: ClusterExam): Verdict {
   if (config.auth !== undefined)
     return ok(`logged in by ${config.auth.method}; sealwatch renews the token (${left} left)`);
   if (life.ttlSeconds >= SOON_S) return ok(`valid for ${left}`);
-  return judgeShortLife(life, config.token !== undefined && "file" in config.token);
+  return evaluateShortTtl(life, config.token !== undefined && "file" in config.token);
 }
 
-function judgeShortLife({ ttlSeconds, creationTtlSeconds, wasRenewed }: OwnToken, isInFile: boolean): Verdict {
+function evaluateShortTtl({ ttlSeconds, creationTtlSeconds, wasRenewed }: OwnToken, isInFile: boolean): Verdict {
   const left = formatDuration(ttlSeconds * 1000);
   // An agent renews its token at once, and again before a tenth of its life is left.
   if (isInFile && wasRenewed === true && ttlSeconds > creationTtlSeconds / 10 && creationTtlSeconds < SOON_S)
@@ -61,15 +61,15 @@ function judgeShortLife({ ttlSeconds, creationTtlSeconds, wasRenewed }: OwnToken
 /** The token's policy allows everything that the enabled collectors need. */
 export const permissions: Rule = {
   name: "permissions",
-  judge: (exam) => {
+  evaluate: (exam) => {
     const { token, collectors } = exam;
-    const misplaced = judgeNamespace(exam);
+    const misplaced = evaluateNamespace(exam);
     if (misplaced !== undefined) return [misplaced];
     const failure = failureOf(token?.capabilities);
     const held = valueOf(token?.capabilities);
     // The rule `token` reports an invalid token.
     if (failure !== undefined && failureOf(token?.token) !== undefined) return [];
-    if (failure !== undefined && failure.reason !== "denied") return [judgeFailure("permissions", failure)];
+    if (failure !== undefined && failure.reason !== "denied") return [evaluateFailure("permissions", failure)];
     if (failure !== undefined)
       return [
         problem(
@@ -81,7 +81,7 @@ export const permissions: Rule = {
     const lines = mergePolicy(collectors.flatMap(({ policy }) => policy.filter(isRequired))).filter(
       (rule) => !allows(held, rule),
     );
-    if (lines.length === 0) return [judgeSufficient(exam, held)];
+    if (lines.length === 0) return [evaluateSufficientPolicy(exam, held)];
     return lines.map((rule) => {
       const users = collectors.filter(({ policy }) => policy.some(({ path }) => path === rule.path));
       const names = users.map(({ name }) => name).join(", ");
@@ -94,13 +94,13 @@ export const permissions: Rule = {
 };
 
 /** No policy reaches a namespace above or beside the token's own. */
-function judgeNamespace({ token, config }: ClusterExam): Verdict | undefined {
+function evaluateNamespace({ token, config }: ClusterExam): Verdict | undefined {
   const home = valueOf(token?.token)?.namespace;
   if (home === undefined || namespacePath(config.namespace).startsWith(home)) return undefined;
   return problem(`the token belongs to the namespace ${home}`, `set clusters[].namespace to ${home.slice(0, -1)}`);
 }
 
-function judgeSufficient({ collectors, product }: ClusterExam, held: HeldCapabilities): Verdict {
+function evaluateSufficientPolicy({ collectors, product }: ClusterExam, held: HeldCapabilities): Verdict {
   const where = held.home === "" ? "" : ` in the namespace ${held.home}`;
   const seen = `has everything that the ${collectors.length} collectors need${where}`;
   const wantsList = product === "openbao" && collectors.some(({ policy }) => policy.includes(LIST_NAMESPACES));
@@ -117,7 +117,7 @@ function allows(held: HeldCapabilities, rule: PolicyRule): boolean {
 /** For every action in use, a token with just that action's policy can be minted and revoked. */
 export const operator: Rule = {
   name: "operator",
-  judge: (exam) => {
+  evaluate: (exam) => {
     const { config, operator: trials, isDrSecondary, isImplicit } = exam;
     if (isImplicit === true)
       return [ok("without a configuration no runbook can change anything; see `sealwatch init`")];
@@ -125,7 +125,7 @@ export const operator: Rule = {
     if (config.operator === undefined) return [ok(hasAnyToken(config) ? ONE_FOR_ALL : NONE)];
     if (trials === undefined) return [notTried("minting", exam)];
     if (trials.length === 0) return [ok("no runbook in use has an action that calls Vault")];
-    const found = Map.groupBy(trials.flatMap(judgeTrial), ({ cause }) => cause);
+    const found = Map.groupBy(trials.flatMap(evaluateTrial), ({ cause }) => cause);
     if (found.size === 0) return [ok(`a token was minted and revoked for each of ${trials.length} actions in use`)];
     return [...found.values()].flatMap(([first, ...alike]) => (first === undefined ? [] : [together(first, alike)]));
   },
@@ -139,9 +139,9 @@ function hasAnyToken({ operatorToken, token, auth }: ClusterExam["config"]): boo
 }
 
 /** `cause` is the verdict without the action's name, so that a fault of the login or role is reported once. */
-type Judged = { readonly action: string; readonly cause: string; readonly verdict: Verdict };
+type TrialVerdict = { readonly action: string; readonly cause: string; readonly verdict: Verdict };
 
-function judgeTrial({ action, end }: OperatorTrial): readonly Judged[] {
+function evaluateTrial({ action, end }: OperatorTrial): readonly TrialVerdict[] {
   const ended = valueOf(end);
   if (ended?.revoked === "verified") return [];
   const failure = failureOf(end);
@@ -151,7 +151,7 @@ function judgeTrial({ action, end }: OperatorTrial): readonly Judged[] {
           `${action}: ${ended?.text}`,
           "if that was denied, `sealwatch policy operator` prints the policy that the login needs",
         )
-      : judgeMinting(action, failure);
+      : evaluateMinting(action, failure);
   const cause = JSON.stringify([verdict.seen, verdict.fix])
     .replaceAll(action, "")
     .replaceAll(action.replaceAll(".", "-"), "");
@@ -168,18 +168,18 @@ const OPTIONAL_ACTIONS = new Set([
   "vault.revoke-irrevocable",
 ]);
 
-function judgeMinting(action: string, failure: Failure): Verdict {
-  const verdict = judgeFailure("minting", failure);
+function evaluateMinting(action: string, failure: Failure): Verdict {
+  const verdict = evaluateFailure("minting", failure);
   return OPTIONAL_ACTIONS.has(action) && failure.reason === "refused" ? { ...verdict, level: "warning" } : verdict;
 }
 
-function together({ verdict }: Judged, alike: readonly Judged[]): Verdict {
+function together({ verdict }: TrialVerdict, alike: readonly TrialVerdict[]): Verdict {
   if (alike.length === 0) return verdict;
   const level = alike.some((each) => each.verdict.level === "problem") ? "problem" : verdict.level;
   return { ...verdict, level, seen: `${verdict.seen} (the same for ${alike.map(({ action }) => action).join(", ")})` };
 }
 
-function judgeFailure(what: string, failure: Failure): Verdict {
+function evaluateFailure(what: string, failure: Failure): Verdict {
   if (isTimeout(failure)) return notChecked(what, failure);
   return problem(...splitAdvice(failure.message, "run doctor again, and see the log of the active node"));
 }

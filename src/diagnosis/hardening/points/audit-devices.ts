@@ -6,7 +6,7 @@ const WANTED = 2;
 
 export const auditDevices: Point = {
   name: "audit-devices",
-  judge: ({ auditDevices: devices, product }) => {
+  evaluate: ({ auditDevices: devices, product }) => {
     if ("why" in devices) return unknown(devices.why);
     const whole = devices.value.filter((device) => whyNotCounted(device) === undefined);
     const names = devices.value.map((device) => `${device.path} (${whyNotCounted(device) ?? device.type})`);

@@ -1,13 +1,13 @@
-import { judgeNodes, programOf, type Evidence, type NodeAssessment, type Point, type Step } from "../point.ts";
+import { evaluateNodes, programOf, type Evidence, type NodeAssessment, type Point, type Step } from "../point.ts";
 import type { NodeReading } from "../read-nodes.ts";
 
 /** A restarted node unseals without people. */
 export const autoUnseal: Point = {
   name: "auto-unseal",
-  judge: (evidence) => judgeNodes(evidence, judgeNode, mend(evidence)),
+  evaluate: (evidence) => evaluateNodes(evidence, evaluateNode, mend(evidence)),
 };
 
-function judgeNode({ seal }: NodeReading): NodeAssessment {
+function evaluateNode({ seal }: NodeReading): NodeAssessment {
   if ("why" in seal) return ["unknown", seal.why];
   const { type, recoverySeal, migration, initialized } = seal.value;
   if (!initialized) return ["unknown", "it is uninitialized"];

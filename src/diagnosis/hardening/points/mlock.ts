@@ -1,14 +1,17 @@
 import { formatBytes } from "../../../lib/bytes.ts";
-import { judgeNodes, type Evidence, type NodeAssessment, type Point, type Step } from "../point.ts";
+import { evaluateNodes, type Evidence, type NodeAssessment, type Point, type Step } from "../point.ts";
 import type { NodeReading } from "../read-nodes.ts";
 
 /**
  * Keys cannot be written to swap. mlock is only one way to that: OpenBao has none, and with raft it would hold the whole
  * database in memory, so there the swap goes instead.
  */
-export const mlock: Point = { name: "mlock", judge: (evidence) => judgeNodes(evidence, judgeNode, mend(evidence)) };
+export const mlock: Point = {
+  name: "mlock",
+  evaluate: (evidence) => evaluateNodes(evidence, evaluateNode, mend(evidence)),
+};
 
-function judgeNode({ settings, swapBytes }: NodeReading): NodeAssessment {
+function evaluateNode({ settings, swapBytes }: NodeReading): NodeAssessment {
   if ("value" in settings && settings.value.locksMemory) return ["good", "its memory is locked"];
   if ("why" in swapBytes) return ["unknown", swapBytes.why];
   if (swapBytes.value === 0) return ["good", "its machine has no swap"];

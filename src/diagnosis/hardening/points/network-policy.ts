@@ -14,18 +14,18 @@ type Discovery = Extract<Evidence["config"]["discovery"], { type: "kubernetes" }
 /** A NetworkPolicy limits who reaches each pod, and none opens the API's port or raft's, the next one, to everyone. */
 export const networkPolicy: Point = {
   name: "network-policy",
-  judge: ({ config: { discovery }, network, nodes }) => {
+  evaluate: ({ config: { discovery }, network, nodes }) => {
     if (discovery?.type !== "kubernetes" || network === undefined) {
       const hosts = [...nodes.map(({ address }) => address), discovery?.type === "dns" ? discovery.name : ""];
       return hosts.some((host) => /\.svc\b/u.test(host))
         ? unknown("the nodes seem to be pods, but sealwatch asks Kubernetes only with discovery.type: kubernetes")
         : notApplicable("the nodes are not discovered in Kubernetes, and sealwatch cannot see a firewall");
     }
-    return "why" in network ? unknown(network.why) : judgePods(network.value, discovery);
+    return "why" in network ? unknown(network.why) : evaluatePods(network.value, discovery);
   },
 };
 
-function judgePods({ pods, policies }: PodNetwork, discovery: Discovery): Assessment {
+function evaluatePods({ pods, policies }: PodNetwork, discovery: Discovery): Assessment {
   const { namespace, labelSelector, port } = discovery;
   if (pods.length === 0) return unknown(`no pod of namespace ${namespace} matches ${labelSelector}`);
   const bare = pods.filter((pod) => pod.spec?.hostNetwork === true || !policies.some((each) => guards(each, pod)));

@@ -5,7 +5,7 @@ import type { RootToken } from "../read.ts";
 /** No token has the policy `root`, not even one that will expire. */
 export const rootTokens: Point = {
   name: "root-tokens",
-  judge: (evidence) => {
+  evaluate: (evidence) => {
     if ("why" in evidence.rootTokens) return unknown(evidence.rootTokens.why);
     const { listed: all, read, found, cutShort } = evidence.rootTokens.value;
     const among = cutShort === undefined ? counted(read, "token") : `${read} of ${all} tokens`;

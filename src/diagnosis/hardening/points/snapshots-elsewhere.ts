@@ -8,21 +8,21 @@ import type { Assessment, Destination, Evidence, Point, Step } from "../point.ts
 /** A bucket has a backup that is recent by the measure of VaultBackupStale. */
 export const snapshotsElsewhere: Point = {
   name: "snapshots-elsewhere",
-  judge: (evidence) => {
+  evaluate: (evidence) => {
     const { destinations, now } = evidence;
     const storage = otherStorage(evidence);
     if (destinations.length === 0)
       return storage === undefined
         ? unknown("clusters[].backups names no destination, so sealwatch knows of no snapshot", mend(evidence))
         : notApplicable(`the storage is ${storage}, which has no raft snapshots; back it up with its own tools`);
-    const judged = destinations.map((destination) => judgeDestination(destination, now));
-    const seen = judged.map((each) => each.seen).join("; ");
-    if (judged.some(({ state }) => state === "good")) return good(seen);
-    return (judged.some(({ state }) => state === "unknown") ? unknown : bad)(seen, mend(evidence));
+    const results = destinations.map((destination) => evaluateDestination(destination, now));
+    const seen = results.map((each) => each.seen).join("; ");
+    if (results.some(({ state }) => state === "good")) return good(seen);
+    return (results.some(({ state }) => state === "unknown") ? unknown : bad)(seen, mend(evidence));
   },
 };
 
-function judgeDestination(place: Destination, now: number): Assessment {
+function evaluateDestination(place: Destination, now: number): Assessment {
   const { destination, kind, found } = place;
   if (found === undefined) return unknown(`${destination} was not listed yet`);
   if ("why" in found) return unknown(`${destination}: ${found.why}`);

@@ -10,7 +10,7 @@ const EVERY_MS = 90 * 86_400_000;
 /** A restore drill has passed lately, and the last one of no destination has failed. */
 export const testedRestores: Point = {
   name: "tested-restores",
-  judge: (evidence) => {
+  evaluate: (evidence) => {
     const { config, now } = evidence;
     const storage = otherStorage(evidence);
     if (storage !== undefined) return notApplicable(`the storage is ${storage}, and a drill restores only raft`);

@@ -1,4 +1,4 @@
-import { judgeNodes, type NodeAssessment, type Point, type Step } from "../point.ts";
+import { evaluateNodes, type NodeAssessment, type Point, type Step } from "../point.ts";
 import type { NodeReading } from "../read-nodes.ts";
 
 const MEND: readonly Step[] = [
@@ -11,9 +11,9 @@ const MEND: readonly Step[] = [
 ];
 
 /** Every TCP listener has TLS. One on loopback counts too, because other processes of the machine reach it. */
-export const tls: Point = { name: "tls", judge: (evidence) => judgeNodes(evidence, judgeNode, MEND) };
+export const tls: Point = { name: "tls", evaluate: (evidence) => evaluateNodes(evidence, evaluateNode, MEND) };
 
-function judgeNode({ address, seal, settings }: NodeReading): NodeAssessment {
+function evaluateNode({ address, seal, settings }: NodeReading): NodeAssessment {
   const tcp = "value" in settings ? settings.value.listeners.filter(({ type }) => type === "tcp") : [];
   const open = tcp.filter(({ hasTls }) => !hasTls).map((listener) => listener.address);
   if (open.length > 0) return ["bad", `no TLS on ${open.join(" and ")}`];

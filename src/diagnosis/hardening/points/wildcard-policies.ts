@@ -17,7 +17,7 @@ const CHANGING = new Set(["create", "update", "patch", "delete", "sudo"]);
 /** No policy may change all of `sys/`, nor read or change every mount. A wildcard within one mount is ordinary. */
 export const wildcardPolicies: Point = {
   name: "wildcard-policies",
-  judge: (evidence) => {
+  evaluate: (evidence) => {
     if ("why" in evidence.policies) return unknown(evidence.policies.why);
     const walked = evidence.policies.value;
     const broad = walked.found.filter(({ grants = [] }) => grants.some(isBroad));

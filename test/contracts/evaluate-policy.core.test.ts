@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from "@jest/globals";
 import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
 import { openBaoForTest } from "../support/openbao.ts";
 import { describeOnBoth } from "../support/real.ts";
-import { judgePolicy } from "./judge-policy.ts";
+import { evaluatePolicy } from "./evaluate-policy.ts";
 
 const READ = ["read"] as const;
 
@@ -25,7 +25,7 @@ const PRIORITIES = [
   { why: "sorts later", winner: "a/+/c/+", loser: "a/+/+/d" },
 ];
 
-describe("judgePolicy", () => {
+describe("evaluatePolicy", () => {
   it("finds nothing wrong with a policy that permits each call, and nothing else", () => {
     const declared = [
       { path: "sys/leases/lookup/*", capabilities: ["list", "sudo"] },
@@ -35,7 +35,7 @@ describe("judgePolicy", () => {
       { path: "sys/leases/lookup/auth/token/", capabilities: ["list", "sudo"] },
       { path: "sys/metrics", capabilities: READ },
     ] as const;
-    expect(judgePolicy(declared, needed)).toEqual({ uncovered: [], unused: [] });
+    expect(evaluatePolicy(declared, needed)).toEqual({ uncovered: [], unused: [] });
   });
 
   it("finds a call on a path that no rule covers, and one whose rule lacks a capability", () => {
@@ -43,7 +43,7 @@ describe("judgePolicy", () => {
       { path: "sys/audit", capabilities: ["read", "sudo"] },
       { path: "sys/mounts", capabilities: READ },
     ] as const;
-    expect(judgePolicy([{ path: "sys/audit", capabilities: READ }], needed).uncovered).toEqual(needed);
+    expect(evaluatePolicy([{ path: "sys/audit", capabilities: READ }], needed).uncovered).toEqual(needed);
   });
 
   it("lets the most specific rule decide alone, as Vault does", () => {
@@ -52,17 +52,17 @@ describe("judgePolicy", () => {
       { path: "sys/audit", capabilities: READ },
     ] as const;
     const needed = [{ path: "sys/audit", capabilities: ["read", "sudo"] }] as const;
-    expect(judgePolicy(declared, needed).uncovered).toEqual(needed);
+    expect(evaluatePolicy(declared, needed).uncovered).toEqual(needed);
   });
 
   it.each(SEGMENTS)("takes + for one whole segment: that $rule covers $path is $covers", ({ rule, path, covers }) => {
-    const { uncovered } = judgePolicy([{ path: rule, capabilities: READ }], [{ path, capabilities: READ }]);
+    const { uncovered } = evaluatePolicy([{ path: rule, capabilities: READ }], [{ path, capabilities: READ }]);
     expect(uncovered.length === 0).toBe(covers);
   });
 
   it.each(PRIORITIES)("of two rules that fit, obeys the one that $why", ({ winner, loser }) => {
     const declared = [winner, loser].map((path) => ({ path, capabilities: READ }));
-    expect(judgePolicy(declared, [{ path: "a/b/c/d", capabilities: READ }])).toEqual({
+    expect(evaluatePolicy(declared, [{ path: "a/b/c/d", capabilities: READ }])).toEqual({
       uncovered: [],
       unused: [{ path: loser, capabilities: READ }],
     });
@@ -73,7 +73,7 @@ describe("judgePolicy", () => {
       { path: "sys/audit", capabilities: ["read", "sudo"] },
       { path: "sys/mounts", capabilities: READ },
     ] as const;
-    expect(judgePolicy(declared, [{ path: "sys/audit", capabilities: READ }]).unused).toEqual([
+    expect(evaluatePolicy(declared, [{ path: "sys/audit", capabilities: READ }]).unused).toEqual([
       { path: "sys/audit", capabilities: ["sudo"] },
       { path: "sys/mounts", capabilities: READ },
     ]);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
-import { judge } from "../../src/diagnosis/judge.ts";
+import { evaluateCluster } from "../../src/diagnosis/evaluate.ts";
 import { defineProblem } from "../../src/diagnosis/problem.ts";
-import { judged, NOW, seen } from "./seen.ts";
+import { evaluateSketch, NOW, seen } from "./seen.ts";
 
 const SAYS = {
   severity: "warning",
@@ -21,25 +21,27 @@ const falls = defineProblem({
 });
 const counts = defineProblem({ ...SAYS, name: "counts", settlesMs: 0, needs: ["writes"], find: () => [{}] });
 
-describe("judging a look", () => {
+describe("evaluating a cluster", () => {
   it("fills in the names, and remembers since when each problem is seen", () => {
-    const first = judge([limps], seen(), undefined);
-    const second = judge([limps], seen({ at: NOW + 10_000 }), first.memory);
+    const first = evaluateCluster([limps], seen(), undefined);
+    const second = evaluateCluster([limps], seen({ at: NOW + 10_000 }), first.memory);
 
-    expect(first.judgement.problems).toMatchObject([{ says: "vault-1 of prod limps", since: NOW, isSettled: false }]);
-    expect(second.judgement.problems).toMatchObject([{ since: NOW, isSettled: true }]);
+    expect(first.evaluation.problems).toMatchObject([{ says: "vault-1 of prod limps", since: NOW, isSettled: false }]);
+    expect(second.evaluation.problems).toMatchObject([{ since: NOW, isSettled: true }]);
   });
 
   it("does not take a trouble for one that lasted when nobody looked in between", () => {
-    const { memory } = judge([limps], seen(), undefined);
-    const later = (minutes: number) => judge([limps], seen({ at: NOW + minutes * 60_000 }), memory).judgement;
+    const { memory } = evaluateCluster([limps], seen(), undefined);
+    const later = (minutes: number) =>
+      evaluateCluster([limps], seen({ at: NOW + minutes * 60_000 }), memory).evaluation;
 
     expect(later(15).problems).toMatchObject([{ since: NOW }]);
     expect(later(16).problems).toMatchObject([{ since: NOW + 16 * 60_000, isSettled: false }]);
   });
 
   it("leaves out what is only the consequence of another at the same node", () => {
-    const at = (node: string) => judge([limps, falls], seen({ nodes: { [node]: "closed" } }), undefined).judgement;
+    const at = (node: string) =>
+      evaluateCluster([limps, falls], seen({ nodes: { [node]: "closed" } }), undefined).evaluation;
 
     expect(at("vault-1").problems.map(({ name }) => name)).toEqual(["falls"]);
     expect(at("vault-1").consequences.map(({ name }) => name)).toEqual(["limps"]);
@@ -47,18 +49,21 @@ describe("judging a look", () => {
   });
 
   it("says why a remedy would do harm, with the node's name", () => {
-    const { problems } = judged({ nodes: { "vault-2": "closed" } }, { problem: falls });
+    const { problems } = evaluateSketch({ nodes: { "vault-2": "closed" } }, { problem: falls });
 
     expect(problems[0]?.forbids).toEqual([{ remedy: "restart", why: "vault-2 would not get up" }]);
   });
 
   it("reports a problem as unknown if a fact is missing, and keeps its start time", () => {
     const writes = { leader: "vault-0", begun: 1, ended: 1, begunAtLastEnd: 1, waitingSince: undefined };
-    const first = judge([counts], seen({ facts: { writes } }), undefined);
-    const second = judge([counts], seen({ at: NOW + 5000 }), first.memory);
-    const third = judge([counts], seen({ at: NOW + 9000, facts: { writes } }), second.memory);
+    const first = evaluateCluster([counts], seen({ facts: { writes } }), undefined);
+    const second = evaluateCluster([counts], seen({ at: NOW + 5000 }), first.memory);
+    const third = evaluateCluster([counts], seen({ at: NOW + 9000, facts: { writes } }), second.memory);
 
-    expect(second.judgement).toMatchObject({ problems: [], unknown: [{ name: "counts", why: "writes was not told" }] });
-    expect(third.judgement.problems).toMatchObject([{ since: NOW }]);
+    expect(second.evaluation).toMatchObject({
+      problems: [],
+      unknown: [{ name: "counts", why: "writes was not told" }],
+    });
+    expect(third.evaluation.problems).toMatchObject([{ since: NOW }]);
   });
 });

@@ -3,7 +3,7 @@ import type { Failure } from "../lib/failure.ts";
 import { clientSideOf } from "./clients/expiring.ts";
 import type { FactName, Facts } from "./facts/index.ts";
 import { explainMissing } from "./facts/missing-metrics.ts";
-import type { FoundProblem, Judgement, UnknownProblem } from "./judgement.ts";
+import type { FoundProblem, Evaluation, UnknownProblem } from "./evaluation.ts";
 import { leaderOf } from "./lead.ts";
 import { yieldToSeals } from "./on-purpose.ts";
 import { fill, followsFrom, type Finding, type Problem, type Remedy, type Seen } from "./problem.ts";
@@ -11,7 +11,7 @@ import { followRaftHistory } from "./raft-history.ts";
 import { withSafeAdvice } from "./safe-advice.ts";
 import { topologyOf } from "./topology.ts";
 
-export type { FoundProblem, Judgement, UnknownProblem };
+export type { FoundProblem, Evaluation, UnknownProblem };
 
 /** The state that one poll passes on to the next. Plain JSON. */
 export type Memory = {
@@ -27,11 +27,11 @@ export type Memory = {
 const SAME_TROUBLE_MS = 15 * 60_000;
 
 /** Checks the cluster state for every problem. A problem that is unknown at this poll keeps its start time for the next. */
-export function judge(
+export function evaluateCluster(
   problems: readonly Problem[],
   observed: Seen,
   before: Memory | undefined,
-): { readonly judgement: Judgement; readonly memory: Memory } {
+): { readonly evaluation: Evaluation; readonly memory: Memory } {
   const raftHistory = { value: followRaftHistory(observed), at: observed.at };
   const seen: Seen = { ...observed, last: { ...observed.last, raftHistory } };
   const topology = topologyOf(seen);
@@ -47,7 +47,7 @@ export function judge(
   const isConsequence = (each: FoundProblem): boolean => found.some((cause) => explains(problems, cause, each));
   const kept = Object.entries(since).filter(([key]) => unknown.some(({ name }) => key.startsWith(`${name} `)));
   return {
-    judgement: withSafeAdvice(problems, {
+    evaluation: withSafeAdvice(problems, {
       cluster: seen.cluster,
       at: seen.at,
       nodes: seen.nodes,

@@ -3,17 +3,17 @@ import { outcomes } from "../../src/diagnosis/facts/outcomes.ts";
 import { mergePolicy, type PolicyRule } from "../../src/lib/vault-policy.ts";
 
 /** What is wrong with a policy for these calls: calls that it does not permit, and rules that no call needs, whole or in part. */
-export type PolicyJudgement = { readonly uncovered: readonly PolicyRule[]; readonly unused: readonly PolicyRule[] };
+export type PolicyEvaluation = { readonly uncovered: readonly PolicyRule[]; readonly unused: readonly PolicyRule[] };
 
 /** Compares a declared policy with what calls need, as Vault does: of the rules that fit a path the most specific one decides alone. */
-export function judgePolicy(declared: readonly PolicyRule[], needed: readonly PolicyRule[]): PolicyJudgement {
-  const judged = mergePolicy(needed).map((call) => ({ call, rule: ruleFor(mergePolicy(declared), call.path) }));
-  const uncovered = judged.filter(
+export function evaluatePolicy(declared: readonly PolicyRule[], needed: readonly PolicyRule[]): PolicyEvaluation {
+  const matched = mergePolicy(needed).map((call) => ({ call, rule: ruleFor(mergePolicy(declared), call.path) }));
+  const uncovered = matched.filter(
     ({ call, rule }) => !call.capabilities.every((one) => rule?.capabilities.includes(one)),
   );
   const unused = mergePolicy(declared).flatMap((rule) => {
     const used = new Set(
-      judged.filter((each) => each.rule?.path === rule.path).flatMap(({ call }) => call.capabilities),
+      matched.filter((each) => each.rule?.path === rule.path).flatMap(({ call }) => call.capabilities),
     );
     const capabilities = rule.capabilities.filter((capability) => !used.has(capability));
     return capabilities.length === 0 ? [] : [{ path: rule.path, capabilities }];
@@ -60,11 +60,11 @@ function countPluses(pattern: string): number {
 }
 
 /** For fakes with few mounts and no namespace. test/deployments/namespaces.slow.test.ts uses the rules that they do not. */
-export function judgeWithoutNamespaces(
+export function evaluateWithoutNamespaces(
   declared: readonly PolicyRule[],
   needed: readonly PolicyRule[],
-): PolicyJudgement {
-  const { uncovered, unused } = judgePolicy(declared, needed);
+): PolicyEvaluation {
+  const { uncovered, unused } = evaluatePolicy(declared, needed);
   const diagnoses = DIAGNOSIS_POLICY.every(({ path }) => declared.some((rule) => rule.path === path));
   return { uncovered, unused: unused.filter((rule) => isUsedByFakes(rule) && !(diagnoses && isOnSuspicion(rule))) };
 }

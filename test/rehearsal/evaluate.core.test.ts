@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import type { Action } from "../../src/actions/action.ts";
 import { actions } from "../../src/actions/registry.ts";
-import { judgeCrash, judgePlay } from "../../src/rehearsal/judge.ts";
+import { evaluateCrash, evaluateExecution } from "../../src/rehearsal/evaluate.ts";
 import { play, type Performance } from "../../src/rehearsal/play.ts";
 import type { Rehearsed } from "../../src/rehearsal/test-file.ts";
 import type { RunEvent } from "../../src/runs/engine/events.ts";
@@ -34,15 +34,15 @@ async function whole(): Promise<Performance> {
   return await play(await handedOver());
 }
 
-describe("judgeCrash", () => {
+describe("evaluateCrash", () => {
   it("finds nothing where the crash made no difference", async () => {
-    expect(judgeCrash(await play(await handedOver(), answered), await whole())).toEqual([]);
+    expect(evaluateCrash(await play(await handedOver(), answered), await whole())).toEqual([]);
   });
 
   it("finds a call that was made twice because its probe did not see what the first had done", async () => {
     const rehearsed = await withForgetfulProbe();
     const played = await play(rehearsed, answered);
-    const differences = judgeCrash(played, await play(rehearsed));
+    const differences = evaluateCrash(played, await play(rehearsed));
     expect(differences).toContainEqual({
       what: "repeated calls",
       lines: ["let_go vault.step-down sys/step-down: 2 times, and 1 without the crash"],
@@ -65,20 +65,20 @@ describe("judgeCrash", () => {
 
   it.each(flaws)("finds $name", async ({ flaw, what }) => {
     const played = await play(await handedOver(), answered);
-    expect(judgeCrash({ ...played, ...flaw }, await whole()).map((difference) => difference.what)).toContain(what);
+    expect(evaluateCrash({ ...played, ...flaw }, await whole()).map((difference) => difference.what)).toContain(what);
   });
 
   it("accepts a run that reports an unknown outcome", async () => {
     const played = await play(await handedOver(), answered);
-    expect(judgeCrash({ ...played, leftToPeople: true, events: [] }, await whole())).toEqual([]);
+    expect(evaluateCrash({ ...played, leftToPeople: true, events: [] }, await whole())).toEqual([]);
   });
 });
 
-describe("judgePlay", () => {
+describe("evaluateExecution", () => {
   it("says what went wrong in the play, and not what followed from it", async () => {
     const { test } = await handedOver();
     const played = await play(await handedOver({ people: [] }));
-    expect(judgePlay(played, test.expect).map(({ what }) => what)).toEqual(["play"]);
+    expect(evaluateExecution(played, test.expect).map(({ what }) => what)).toEqual(["play"]);
   });
 
   const paths = [
@@ -98,7 +98,7 @@ describe("judgePlay", () => {
         ? [{ type: "IncludeBegun", at: 0, step, inputs: {} } as const]
         : []),
     ]);
-    const differences = judgePlay(
+    const differences = evaluateExecution(
       { ...played, events: [...included, ...played.events] },
       { ...test.expect, path: [...path, ...(test.expect.path ?? [])] },
     );
@@ -123,7 +123,7 @@ describe("a test without a path", () => {
   ])("that expects %j differs by %j", async (expected, differences) => {
     const [{ test }, played] = [await handedOver(), await whole()];
 
-    const found = judgePlay(
+    const found = evaluateExecution(
       { ...played, events: [...events, ...played.events] },
       { ...test.expect, path: undefined, ...expected },
     );
@@ -145,7 +145,7 @@ describe("a step that a dry run cannot decide on", () => {
       { type: "StepStarted", at: 0, step: "maybe", title: "" },
       { type: "StepPlanned", at: 0, step: "maybe", text: "", plan: undefined, mayBeSkipped: true },
     ];
-    const differences = judgePlay({ ...(await whole()), events }, { ...test.expect, path });
+    const differences = evaluateExecution({ ...(await whole()), events }, { ...test.expect, path });
     expect(differences.some(({ what }) => what === "path")).toBe(!fits);
   });
 });

@@ -16,7 +16,7 @@ type Attempted = Extract<RunEvent, { type: "StepAttempted" }>;
 const APPROVALS = { reversible: 1, disruptive: 1, destructive: 2 } as const;
 
 /** Names each change that a node received without an approved attempt of its own (P1, P2). */
-export function judgeCalls(changes: readonly ReceivedChange[], journals: Journals): readonly string[] {
+export function checkCalls(changes: readonly ReceivedChange[], journals: Journals): readonly string[] {
   const byStep = Map.groupBy(changes, ({ run, step }) => `${run} ${step}`);
   const unrecorded = [...byStep].flatMap(([name, received]) => {
     const [{ run = "", step, path } = { path: "" }] = received;

@@ -7,7 +7,7 @@ import { toReleasedWording, toCurrentWording, withoutBinaryCheck } from "./relea
 import type { CrashPoint } from "./stage/stage.ts";
 import type { Expectation } from "./test-file.ts";
 
-export function judgePlay(played: Performance, expected: Expectation): readonly Difference[] {
+export function evaluateExecution(played: Performance, expected: Expectation): readonly Difference[] {
   const problems = problemsIn(played);
   // A play that broke off differs in everything that follows, and those differences would hide the cause.
   if (problems.length > 0) return problems;
@@ -60,7 +60,7 @@ function pathOf(events: readonly RunEvent[]): readonly string[] {
  * Compares a play with a crash to the same play without one. The run must end the same way or report an unknown
  * outcome, repeat no call that may be made only once, keep its hash chain intact, and not be left open.
  */
-export function judgeCrash(played: Performance, whole: Performance): readonly Difference[] {
+export function evaluateCrash(played: Performance, whole: Performance): readonly Difference[] {
   const [before, after] = [factsOf(whole), factsOf(played)];
   const differences = [
     ...problemsIn(played),

@@ -34,7 +34,7 @@ export type FoundProblem = Pick<Problem, "name" | "severity" | "traits" | "alert
 };
 
 /** What is wrong with a cluster, and what could not be determined. */
-export type Judgement = {
+export type Evaluation = {
   readonly cluster: string;
   readonly at: Timestamp;
   readonly nodes: readonly NodeView[];

@@ -2,7 +2,7 @@ import { systemClock } from "../../../app/system.ts";
 import type { Config } from "../../../config/schema.ts";
 import type { Env } from "../../settings.ts";
 import type { Verdict } from "../../verdict.ts";
-import { checkTokenExpiry, judgeIssuer, judgeOnCall, judgeSlack } from "./people.ts";
+import { checkTokenExpiry, checkOidcIssuer, checkOnCall, checkSlack } from "./people.ts";
 
 /** `rule` appears in the report and in the JSON output: never rename one. */
 export type ChainVerdict = Verdict & { readonly rule: string };
@@ -16,15 +16,15 @@ export type ChainOptions = {
 };
 
 /** Checks the services between a fault and a person, as far as they are configured. Never throws. */
-export async function judgeChain(config: Config, options: ChainOptions): Promise<readonly ChainVerdict[]> {
+export async function checkAlertChain(config: Config, options: ChainOptions): Promise<readonly ChainVerdict[]> {
   const { env, testAlert } = options;
   const [prometheus, alertmanager, slack, issuer, onCall] = await Promise.all([
-    config.prometheus && import("./prometheus.ts").then(async (part) => await part.judgePrometheus(config, options)),
+    config.prometheus && import("./prometheus.ts").then(async (part) => await part.checkPrometheus(config, options)),
     config.alertmanager &&
-      import("./alertmanager.ts").then(async (part) => await part.judgeAlertmanager(config, options)),
-    judgeSlack(config, env),
-    judgeIssuer(config, env),
-    judgeOnCall(config, env),
+      import("./alertmanager.ts").then(async (part) => await part.checkAlertmanager(config, options)),
+    checkSlack(config, env),
+    checkOidcIssuer(config, env),
+    checkOnCall(config, env),
   ]);
   const verdicts = [
     ...under("prometheus", prometheus),

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import type { RunEvent } from "../../src/runs/engine/events.ts";
 import { gate, started, T0 } from "../slack/timeline.ts";
-import { judgeCalls } from "./judge-calls.ts";
+import { checkCalls } from "./check-calls.ts";
 
 /* Alice started the run. */
 const { id, step, plan } = gate();
@@ -12,12 +12,12 @@ const voted = (name: string) => event({ type: "GateVoted", gate: id, by: { id: n
 const attempted = (change = {}) => event({ type: "StepAttempted", step, plan: { ...plan, effect: "once", ...change } });
 const APPROVED = [opened(), voted("bob")];
 
-const judge = (events: readonly RunEvent[], calls: Parameters<typeof judgeCalls>[0] = [CALL]) =>
-  judgeCalls(calls, new Map([["R1", [started("R1"), ...events]]]));
+const check = (events: readonly RunEvent[], calls: Parameters<typeof checkCalls>[0] = [CALL]) =>
+  checkCalls(calls, new Map([["R1", [started("R1"), ...events]]]));
 
-describe("the chaos run's judge of calls", () => {
+describe("the chaos run's check of calls", () => {
   it("accepts a call that was approved and recorded", () => {
-    expect(judge([...APPROVED, attempted()])).toEqual([]);
+    expect(check([...APPROVED, attempted()])).toEqual([]);
   });
 
   it.each([
@@ -42,11 +42,11 @@ describe("the chaos run's judge of calls", () => {
     { name: "reuses an approval", events: [...APPROVED, attempted(), attempted()], says: "twice with one approval" },
     { name: "was not recorded", events: APPROVED, says: "1 times, and recorded 0 attempts" },
   ])("finds a call that $name", ({ events, says }) => {
-    expect(judge(events)).toEqual([expect.stringContaining(says)]);
+    expect(check(events)).toEqual([expect.stringContaining(says)]);
   });
 
   it("finds a call that arrived twice, and one whose token belongs to no run", () => {
-    expect(judge([...APPROVED, attempted()], [CALL, CALL, { path: "sys/rotate" }])).toEqual([
+    expect(check([...APPROVED, attempted()], [CALL, CALL, { path: "sys/rotate" }])).toEqual([
       expect.stringContaining("sys/step-down 2 times"),
       expect.stringContaining("sys/rotate 1 times"),
     ]);
