@@ -1,5 +1,5 @@
 /*
- * The image's HEALTHCHECK: exits with 0 if the server in this container answers /-/healthy. It asks at
+ * The image's HEALTHCHECK: exits with 0 if the server in this container responds to /-/healthy. It connects to
  * SEALWATCH_HEALTH_LISTEN, where the server listens only while its main port is open. It reads no configuration,
  * because the files on disk may be broken or differ from those that the server loaded.
  */
@@ -8,7 +8,7 @@ import { parseHealthListen } from "./web/server/listen.ts";
 const TIMEOUT_MS = 5000;
 
 /** Returns the HTTP status. An `import` of `node:http` would also load Node's own undici, so it is avoided. */
-async function ask(listen: string): Promise<number | undefined> {
+async function fetchHealthStatus(listen: string): Promise<number | undefined> {
   const where = parseHealthListen(listen);
   const to = "path" in where ? { socketPath: where.path } : where;
   return await new Promise((resolve, reject) => {
@@ -26,6 +26,6 @@ function fail(why: string): never {
 }
 
 const listen = process.env["SEALWATCH_HEALTH_LISTEN"] || fail("SEALWATCH_HEALTH_LISTEN is not set");
-const status = await ask(listen).catch(({ message }: Error) => fail(`cannot ask ${listen}: ${message}`));
+const status = await fetchHealthStatus(listen).catch(({ message }: Error) => fail(`cannot ask ${listen}: ${message}`));
 if (status !== 200) fail(`${listen} answered ${status}`);
 process.exit(0);

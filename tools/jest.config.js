@@ -29,7 +29,7 @@ export default {
   testSequencer: "<rootDir>/test/support/jest/sequencer.js",
   // Some unit tests wait for a process. The runner gives the other tiers fewer workers.
   maxWorkers: Math.ceil(availableParallelism() * 1.5),
-  // Of `it.concurrent`: each of these starts the whole program in one process, and its calls must be answered within two seconds.
+  // Of `it.concurrent`: each of these starts the whole program in one process, and its calls must return within two seconds.
   maxConcurrency: 2,
   // On a busy machine a worker needs a moment to go; one that stays has leaked something, and Jest says so.
   workerGracefulExitTimeout: 10_000,

@@ -71,7 +71,7 @@ export type Probe = { readonly verdict: "done" | "under-way" | "not-done" | "unk
 /** `at` is when the attempt was recorded, just before the call. */
 export type ProbedAttempt = {
   readonly at: Timestamp;
-  /** The call had a good answer: it did not fail, and sealwatch was not interrupted. */
+  /** The call returned successfully: it did not fail, and sealwatch was not interrupted. */
   readonly isAnswered?: boolean;
   /** The preconditions as they were read before the call. */
   readonly facts?: readonly Precondition[];
@@ -100,8 +100,8 @@ export type Action<N extends string = string, I extends z.ZodObject = z.ZodObjec
   /** What it does to nodes. A page withholds the outline of its runbook while the diagnosis forbids that. */
   readonly remedy?: Remedy;
   /**
-   * Breaking the call off does no harm, so its signal aborts when the run is aborted or taken over, or sealwatch stops.
-   * Any other call goes on to its answer.
+   * Interrupting the call does no harm, so its signal aborts when the run is aborted or taken over, or sealwatch stops.
+   * Any other call runs to completion.
    */
   readonly isInterruptible?: boolean;
   readonly input: I;
@@ -124,15 +124,15 @@ export type Action<N extends string = string, I extends z.ZodObject = z.ZodObjec
   /** Checks whether the effect is there. Must only read. */
   readonly probe: (context: ActionContext, input: Values, attempt: ProbedAttempt) => Promise<Probe>;
   /**
-   * Says that nothing can show this call's effect, so `probe` is never asked. `answer-suffices`: a good answer ends the
-   * step. `people-decide`: it does not. Without a clear answer, people always decide.
+   * Declares that this call's effect cannot be verified, so `probe` is never called. `answer-suffices`: a successful
+   * response completes the step. `people-decide`: it does not. Without a clear response, people always decide.
    */
   readonly withoutProof?: (context: ActionContext, input: Values) => "answer-suffices" | "people-decide" | undefined;
-  /** Describes a good answer from the call's outputs. People see it above the proof, or in its place. */
-  readonly describeAnswer?: (output: Values) => CallAnswer;
+  /** Describes a successful call from its outputs. Shown above the proof, or instead of it. */
+  readonly describeResponse?: (output: Values) => CallResultSummary;
   /** Time limit for reading the preconditions; the default is 10 s. */
   readonly readWithinMs?: number;
-  /** How long the effect may take to show after a successful answer. */
+  /** How long the effect may take to show after a successful response. */
   readonly verifyWithinMs: number;
   /** Time limit for the call, and the lifetime of its token. */
   readonly performWithinMs: number;
@@ -156,7 +156,7 @@ export class ProgramFailure extends FailureError {
   }
 }
 
-type CallAnswer = {
+type CallResultSummary = {
   /** "answered 204", "ended with code 0". */
   readonly text: string;
   readonly printed?: Printed;

@@ -23,7 +23,7 @@ export type ActionPolicy = { readonly action: string; readonly rules: readonly P
  */
 export function policyFor(sources: PolicySources): PolicyRule[] {
   const calls = actionPolicies(sources).flatMap(({ rules }) => rules);
-  // A static token is asked about its capabilities before a call. A minted one is not, so this is no part of `grants`.
+  // A static token's capabilities are checked before a call. A minted one's are not, so this is not part of `grants`.
   return mergePolicy([...readingPolicyFor(sources), ...calls, ...(calls.length === 0 ? [] : [PERMITTED_POLICY])]);
 }
 

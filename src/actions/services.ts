@@ -110,12 +110,12 @@ export type HttpRequest = HttpSettings & {
   readonly timeoutMs: number;
 };
 
-/** An answer with any status code. Where it repeats a secret header, that is redacted. */
-export type HttpAnswer = { readonly status: number; readonly text: string };
+/** A response with any status code. Where it repeats a secret header, that is redacted. */
+export type HttpCallResponse = { readonly status: number; readonly text: string };
 
 /** Follows no redirect. Throws `FailureError`, for a change with reason `refused` only if nothing was sent. */
 export type HttpCalls = {
-  readonly read: (request: HttpRequest, options: { readonly signal: AbortSignal }) => Promise<HttpAnswer>;
+  readonly read: (request: HttpRequest, options: { readonly signal: AbortSignal }) => Promise<HttpCallResponse>;
   /** May change anything: ONLY for an approved call. */
   readonly change: HttpCalls["read"];
   /** Says which secret or CA file of the request cannot be read, without sending it. */
@@ -139,9 +139,9 @@ export type BackupAge = {
   ) => Promise<NewestBackup>;
 };
 
-/** Asks the services of a cluster's `kmsKeys` now. What cannot be read is a result; throws only `aborted`. */
+/** Queries the KMS for each of a cluster's `kmsKeys` now. An unreadable key is a result; throws only `aborted`. */
 export type KeyServices = {
-  readonly ask: (cluster: string, options: { readonly signal: AbortSignal }) => Promise<readonly KeyReport[]>;
+  readonly request: (cluster: string, options: { readonly signal: AbortSignal }) => Promise<readonly KeyReport[]>;
 };
 
 /** Searches all of a cluster's backup destinations. Throws `FailureError`. */

@@ -27,12 +27,15 @@ export type AlertmanagerClientOptions = HttpSettings &
     readonly timeoutMs: number;
   };
 
-/** `unknown`: the request may have arrived, but no clear answer came back. */
+/** `unknown`: the request may have arrived, but no clear response came back. */
 type Creation =
   | { readonly outcome: "made"; readonly id: string }
   | { readonly outcome: "not-made" | "unknown"; readonly why: string };
 
-/** The silences and alerts of Alertmanager's API v2. `list` and `expire` throw `FailureError` if no address does as asked. */
+/**
+ * The silences and alerts of Alertmanager's API v2. `list` and `expire` throw `FailureError` if the request fails at
+ * every address.
+ */
 export type AlertmanagerClient = {
   /** Includes those that expired recently. */
   readonly list: () => Promise<readonly Silence[]>;
@@ -55,32 +58,39 @@ export function createAlertmanagerClient(options: AlertmanagerClientOptions): Al
   const connectMs = Math.min(CONNECT_MS, timeoutMs / 2);
   const advice = { "too-large": "lower its --data.retention" };
   const client = createServiceClient(options, { section: SECTION, environment, logger, connectMs, advice });
-  const ask = createFailover(options, client);
+  const request = createFailover(options, client);
   const demand = async <T>(call: Call<T>): Promise<T> => {
-    const result = await ask(call);
+    const result = await request(call);
     if ("value" in result) return result.value;
     throw new FailureError({ reason: result.reason, message: result.why, retryable: true });
   };
   return {
-    list: async () => await demand({ what: "list the silences", method: "GET", path: "silences", answer: Silences }),
+    list: async () => await demand({ what: "list the silences", method: "GET", path: "silences", response: Silences }),
     alerts: async (matcher) => {
       const path = `alerts?filter=${encodeURIComponent(matcher)}`;
-      return await demand({ what: "list the alerts", method: "GET", path, answer: Alerts });
+      return await demand({ what: "list the alerts", method: "GET", path, response: Alerts });
     },
     create: async (silence) => {
       const body = JSON.stringify(toWire(silence));
-      const result = await ask({ what: "make a silence", method: "POST", path: "silences", body, answer: Created });
+      const result = await request({
+        what: "make a silence",
+        method: "POST",
+        path: "silences",
+        body,
+        response: Created,
+      });
       if ("value" in result) return { outcome: "made", id: result.value.silenceID };
       return { outcome: result.hadNoEffect ? "not-made" : "unknown", why: result.why };
     },
     expire: async (id) => {
       const path = `silence/${encodeURIComponent(id)}`;
-      await demand({ what: "remove the silence", method: "DELETE", path, answer: z.unknown() });
+      await demand({ what: "remove the silence", method: "DELETE", path, response: z.unknown() });
     },
-    status: async () => await demand({ what: "read the configuration", method: "GET", path: "status", answer: Status }),
+    status: async () =>
+      await demand({ what: "read the configuration", method: "GET", path: "status", response: Status }),
     post: async (alert) => {
       const body = JSON.stringify([{ ...alert, startsAt: new Date(alert.startsAt), endsAt: new Date(alert.endsAt) }]);
-      await demand({ what: "raise an alert", method: "POST", path: "alerts", body, answer: z.unknown() });
+      await demand({ what: "raise an alert", method: "POST", path: "alerts", body, response: z.unknown() });
     },
     accepts: createAccepts(),
     close: client.close,
@@ -90,13 +100,13 @@ export function createAlertmanagerClient(options: AlertmanagerClientOptions): Al
 type Call<T> = Pick<ServiceRequest, "method" | "body"> & {
   readonly what: string;
   readonly path: string;
-  readonly answer: z.ZodType<T>;
+  readonly response: z.ZodType<T>;
 };
 
 type Failed = { readonly reason: FailureReason; readonly why: string; readonly hadNoEffect: boolean };
 type Result<T> = { readonly value: T } | Failed;
 
-/** Begins with the address that answered last, so that a member that is away costs its timeout only once. */
+/** Starts with the address that responded last, so that an unreachable member costs its timeout only once. */
 function createFailover(options: AlertmanagerClientOptions, client: ServiceClient) {
   let urls = options.urls.map((url) => url.replace(/\/+$/u, ""));
   return async <T>(call: Call<T>): Promise<Result<T>> => {
@@ -127,7 +137,7 @@ const STATUS_MESSAGES = {
 async function attempt<T>(
   client: ServiceClient,
   { url, timeoutMs }: Pick<ServiceRequest, "url" | "timeoutMs">,
-  { method, path, body, answer }: Call<T>,
+  { method, path, body, response: answer }: Call<T>,
 ): Promise<Result<T>> {
   const headers = { accept: "application/json", "content-type": "application/json" };
   const request = { method, url: `${url}/api/v2/${path}`, headers, timeoutMs, maxBytes: MAX_BYTES };
@@ -136,7 +146,7 @@ async function attempt<T>(
       const { statusCode: status, text } = response;
       const parsed = status === 200 ? parseUntrusted(answer, parseJson(text)) : undefined;
       if (parsed?.success === true) return { value: parsed.data };
-      // A proxy may answer 5xx after Alertmanager did the work.
+      // A proxy may return 5xx after Alertmanager did the work.
       return { ...explainStatus(response, STATUS_MESSAGES), hadNoEffect: status >= 300 && status < 500 };
     },
     ({ reason, message, isUnsent }: RequestFailure) => ({ reason, why: message, hadNoEffect: isUnsent }),

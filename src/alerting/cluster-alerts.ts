@@ -6,15 +6,15 @@ import { alertText } from "./records/read-alerts.ts";
 export type Placed = Firing & { readonly cluster: string | undefined };
 
 /** Undefined if the source is not configured. */
-type Answer = PromiseSettledResult<readonly Placed[] | undefined>;
+type SourceResult = PromiseSettledResult<readonly Placed[] | undefined>;
 
 /** Joins what the sources say into one list of a cluster's alerts and those about sealwatch itself. */
 export function mergeAlerts(
-  answers: readonly [listed: Answer, received: Answer, evaluated: Answer],
+  results: readonly [listed: SourceResult, received: SourceResult, evaluated: SourceResult],
   cluster: string,
 ): FiringAlerts {
-  const [listed, received, evaluated] = answers.map((answer) =>
-    answer.status === "fulfilled" ? answer.value : undefined,
+  const [listed, received, evaluated] = results.map((result) =>
+    result.status === "fulfilled" ? result.value : undefined,
   );
   // Alertmanager's own list is newer than what it has sent. Prometheus has no summaries, so it only adds to them.
   const fromAlertmanager = listed ?? received ?? [];
@@ -28,7 +28,7 @@ export function mergeAlerts(
       .filter(isOurs)
       .map((alert) => [`${alert.name} ${alert.node} ${alert.summary}`, alert]),
   );
-  const failed = answers.find((answer) => answer.status === "rejected");
+  const failed = results.find((result) => result.status === "rejected");
   const isCurrent = listed !== undefined || evaluated !== undefined;
   return { firing: [...distinct.values()], unread: isCurrent ? undefined : failed && toFailure(failed.reason).message };
 }

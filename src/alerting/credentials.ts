@@ -5,7 +5,7 @@ import type { Secret } from "../lib/secret.ts";
 /** Called for each request, so that a changed file takes effect at once. */
 type ReadSecret = () => Secret | Promise<Secret>;
 
-/** What the webhook asks of a sender: the certificate if one is set, and the token or the login if one is set. */
+/** The credentials that the webhook requires: the certificate if one is set, and the token or the login if one is set. */
 export type Credentials = {
   readonly token?: ReadSecret | undefined;
   readonly basicAuth?: { readonly username: string; readonly password: ReadSecret } | undefined;

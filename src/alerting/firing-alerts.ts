@@ -22,7 +22,7 @@ export type FiringAlert = {
   readonly since: Timestamp;
   /** It is or was under a silence, so it may have ended without a notification. */
   readonly mayHaveEnded: boolean;
-  /** The runbook that answers it, with the inputs from its labels. */
+  /** The matching runbook, with inputs from the alert's labels. */
   readonly answer: { readonly runbook: string; readonly inputs: Readonly<Record<string, string>> } | undefined;
 };
 

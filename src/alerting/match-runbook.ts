@@ -9,7 +9,7 @@ type Labels = Readonly<Record<string, string>>;
 
 /**
  * Finds an alert's runbook: the one in its `runbook` label, or else the first that lists the alert's name. The team's
- * added runbooks are asked first, because the shipped alerts' labels name shipped runbooks. Each input is filled from
+ * added runbooks are tried first, because the shipped alerts' labels name shipped runbooks. Each input is filled from
  * its `label`, or by type from `vault_cluster` or `vault_node`. Inputs without a value are left out.
  */
 export function matchRunbook(labels: Labels, runbooks: Iterable<MatchableRunbook>): RunbookMatch | undefined {

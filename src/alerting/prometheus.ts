@@ -8,7 +8,7 @@ import { explainStatus } from "../lib/wire/explain-status.ts";
 import {
   createServiceClient,
   type RequestFailure,
-  type ServiceAnswer,
+  type ServiceResponse,
   type ServiceOptions,
   type ServiceRequest,
 } from "../lib/wire/service-client.ts";
@@ -19,7 +19,7 @@ export type PrometheusOptions = HttpSettings &
   Pick<ServiceOptions, "environment" | "logger"> & {
     /** Includes any path before `/api`. */
     readonly url: string;
-    /** From the start of the call to the last byte of the answer. */
+    /** From the start of the call to the last byte of the response. */
     readonly timeoutMs: number;
     /** Default 5 MB. */
     readonly maxBytes?: number;
@@ -40,24 +40,24 @@ export function createPrometheusClient(options: PrometheusOptions): PrometheusCl
   const client = createServiceClient(options, { section: "prometheus", environment, logger, advice: ADVICE });
   const failure = ({ reason, why }: Explained, retryable = RETRYABLE.has(reason)): FailureError =>
     new FailureError({ reason, retryable, message: `cannot ask Prometheus at ${base}: ${why}` });
-  const ask = async <T>(
+  const callApi = async <T>(
     path: string,
     request: Pick<ServiceRequest, "method" | "body" | "signal">,
     parse: (json: unknown) => T | undefined,
   ): Promise<T> => {
     const headers = { accept: "application/json", "content-type": "application/x-www-form-urlencoded" };
-    const answer = await client
+    const response = await client
       .send({ ...request, url: `${base}/api/v1/${path}`, headers, timeoutMs, maxBytes })
       .catch(({ reason, message, retryable }: RequestFailure) => {
         throw failure({ reason, why: message }, retryable && reason !== "too-large");
       });
-    const value = answer.statusCode === 200 ? parse(parseJson(answer.text)) : undefined;
-    if (value === undefined) throw failure(explainAnswer(answer));
+    const value = response.statusCode === 200 ? parse(parseJson(response.text)) : undefined;
+    if (value === undefined) throw failure(explainResponse(response));
     return value;
   };
   const query = async (path: string, form: Record<string, string>, signal: AbortSignal): Promise<readonly Series[]> => {
     const body = new URLSearchParams({ ...form, timeout: `${timeoutMs}ms` }).toString();
-    return await ask(path, { method: "POST", body, signal }, parseSeries);
+    return await callApi(path, { method: "POST", body, signal }, parseSeries);
   };
   return {
     query: async (text, { signal }) => await query("query", { query: text }, signal),
@@ -68,7 +68,7 @@ export function createPrometheusClient(options: PrometheusOptions): PrometheusCl
         signal,
       ),
     read: async (path, data) =>
-      await ask(
+      await callApi(
         path,
         { method: "GET" },
         (json) => parseUntrusted(data, isRecord(json) ? json["data"] : undefined).data,
@@ -85,7 +85,7 @@ const Labels = z.record(z.string(), z.string());
 const Point = z.tuple([z.number(), z.string()]);
 
 /** A native histogram has `histogram` instead of `value`. It is skipped, because it is not a number. */
-const Answer = z.object({
+const QueryResponse = z.object({
   status: z.literal("success"),
   data: z.discriminatedUnion("resultType", [
     z.object({
@@ -102,9 +102,9 @@ const Answer = z.object({
 
 const Refusal = z.object({ status: z.literal("error"), errorType: z.string(), error: z.string() });
 
-/** Parses a successful answer of `query` or `query_range`. Undefined for anything else, including a string result. */
+/** Parses a successful response of `query` or `query_range`. Undefined for anything else, including a string result. */
 function parseSeries(json: unknown): readonly Series[] | undefined {
-  const parsed = parseUntrusted(Answer, json);
+  const parsed = parseUntrusted(QueryResponse, json);
   if (!parsed.success) return undefined;
   const { data } = parsed.data;
   if (data.resultType === "scalar") return toSeries({}, [data.result]);
@@ -131,14 +131,14 @@ type Explained = { readonly reason: FailureReason; readonly why: string };
 const LOGIN = "check prometheus.token, basicAuth or headers";
 
 /** The error types: https://prometheus.io/docs/prometheus/latest/querying/api/#format-overview. */
-function explainAnswer(answer: ServiceAnswer): Explained {
-  const ifDenied = answer.text.includes("no org id") ? "name the tenant in prometheus.headers: X-Scope-OrgID" : LOGIN;
-  const refusal = Refusal.safeParse(parseJson(answer.text)).data;
-  if (refusal === undefined || answer.statusCode === 401 || answer.statusCode === 403) {
+function explainResponse(response: ServiceResponse): Explained {
+  const ifDenied = response.text.includes("no org id") ? "name the tenant in prometheus.headers: X-Scope-OrgID" : LOGIN;
+  const refusal = Refusal.safeParse(parseJson(response.text)).data;
+  if (refusal === undefined || response.statusCode === 401 || response.statusCode === 403) {
     const ifNotFound = "prometheus.url must end before /api, and for Mimir with /prometheus";
-    return explainStatus(answer, { service: "Prometheus", urlKey: "prometheus.url", ifDenied, ifNotFound });
+    return explainStatus(response, { service: "Prometheus", urlKey: "prometheus.url", ifDenied, ifNotFound });
   }
-  const detail = answer.quote(refusal.error);
+  const detail = response.quote(refusal.error);
   switch (refusal.errorType) {
     case "timeout":
     case "canceled":

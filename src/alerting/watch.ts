@@ -19,7 +19,7 @@ const LOCK_MS = 15_000;
 
 export type WatchedCluster = {
   readonly name: string;
-  /** `isFresh`: without the answers that looks share. */
+  /** `isFresh`: bypass the response cache that polls share. */
   readonly poll: (options: { readonly signal: AbortSignal; readonly isFresh: boolean }) => Promise<Evaluation>;
   /** When it was last diagnosed, for whomever. */
   readonly polledAt: () => Promise<Timestamp | undefined>;

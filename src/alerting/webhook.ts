@@ -32,17 +32,18 @@ export type AlertmanagerOptions = Credentials & {
   readonly logger?: Logger;
 };
 
-/** `POST /alertmanager`. The group is stored before the answer is sent, so Alertmanager may safely forget it. */
+/** `POST /alertmanager`. The group is stored before the response is sent, so Alertmanager may safely forget it. */
 export function createAlertmanagerRouter(options: AlertmanagerOptions): Router {
   const router = express.Router();
   const body = express.text({ limit: MAX_BODY_BYTES, type: () => true });
   const parts = { ...options, refuse: createRefuse(options) };
-  router.post("/alertmanager", authenticate(parts), body, parseBody(parts), receive(parts), answerError(parts));
+  router.post("/alertmanager", authenticate(parts), body, parseBody(parts), receive(parts), createErrorHandler(parts));
   return router;
 }
 
 /**
- * Answers with a 4xx. `why` is logged and must not contain anything from the request; `detail` goes to the sender only.
+ * Responds with a 4xx. `why` is logged and must not contain anything from the request; `detail` goes to the sender
+ * only.
  */
 type Refuse = (response: Response, status: number, why: string, detail?: string) => void;
 
@@ -126,7 +127,7 @@ async function notify({ store, onGroup, logger }: Notifying, group: AlertGroup):
 }
 
 /** Alertmanager retries at once after a 5xx, and only with the next `group_interval` after a 4xx. */
-function answerError({ refuse, logger = silentLogger }: Parts): ErrorRequestHandler {
+function createErrorHandler({ refuse, logger = silentLogger }: Parts): ErrorRequestHandler {
   return (error: unknown, _request, response, next) => {
     if (response.headersSent) {
       next(error);

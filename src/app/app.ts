@@ -18,7 +18,7 @@ export type AppOptions = {
   readonly flags?: ServeFlags;
 };
 
-/** The running server. It answers `/metrics` at once; the other parts start in the background. */
+/** The running server. It serves `/metrics` at once; the other subsystems start in the background. */
 export type App = {
   /** The listening address, with the actual port. */
   readonly address: string;
@@ -34,8 +34,8 @@ export type App = {
 export type WholeApp = App & { readonly core: Pick<Core, "store" | "runs">; readonly slack: SlackBot | undefined };
 
 /**
- * Starts the server. The exporter comes first and needs only the configuration; the other parts start once it answers.
- * Throws only if the server cannot listen or its web configuration (TLS, logins) is invalid.
+ * Starts the server. The exporter comes first and needs only the configuration; the other subsystems start once it is
+ * serving. Throws only if the server cannot listen or its web configuration (TLS, logins) is invalid.
  */
 export async function startApp(options: AppOptions): Promise<App> {
   const cleanup = createCleanup();

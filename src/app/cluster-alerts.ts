@@ -12,18 +12,18 @@ import { lateStore, type ViewStore } from "./view-store.ts";
 type AlertSources = Pick<Config, "alertmanager" | "prometheus"> &
   Pick<OpenStoreOptions, "env"> & { readonly view: ViewStore };
 
-/** All sources are asked at once, and Slack waits 2.5 s for a status. */
+/** All sources are queried in parallel, and Slack waits 2.5 s for a status. */
 const WITHIN_MS = 1500;
 
 /** A cluster's firing alerts and those about sealwatch itself, from every source that is configured. Never throws. */
 export async function readClusterAlerts(sources: AlertSources, cluster: string): Promise<FiringAlerts> {
   const matchers = [`vault_cluster=${JSON.stringify(cluster)}`, 'alertname=~"Sealwatch.+"'];
-  const answers = await Promise.allSettled([
-    askAlertmanager(sources, matchers),
+  const results = await Promise.allSettled([
+    queryAlertmanager(sources, matchers),
     readReceived(sources),
-    askPrometheus(sources, matchers),
+    queryPrometheus(sources, matchers),
   ]);
-  return mergeAlerts(answers, cluster);
+  return mergeAlerts(results, cluster);
 }
 
 async function readReceived({ alertmanager, view }: AlertSources): Promise<readonly Placed[] | undefined> {
@@ -46,7 +46,7 @@ async function readReceived({ alertmanager, view }: AlertSources): Promise<reado
 const NO_STORE =
   "cannot read the received alerts: the server's store is not on this machine; configure alertmanager.api or prometheus";
 
-async function askAlertmanager(
+async function queryAlertmanager(
   { alertmanager, env }: AlertSources,
   matchers: readonly string[],
 ): Promise<readonly Placed[] | undefined> {
@@ -66,7 +66,7 @@ async function askAlertmanager(
   }
 }
 
-async function askPrometheus(
+async function queryPrometheus(
   { prometheus, env }: AlertSources,
   matchers: readonly string[],
 ): Promise<readonly Placed[] | undefined> {

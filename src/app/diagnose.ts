@@ -61,13 +61,13 @@ const TERMINAL_POLL_TIMEOUT_MS = 5500;
 export function createTerminalDiagnosis(
   config: Config,
   env: DiagnosisOptions["env"],
-  askKeys?: DiagnosisOptions["askKeys"],
+  readKeys?: DiagnosisOptions["readKeys"],
 ): TerminalDiagnosis {
   const { identityMemory, list } = peekClusters(config, env);
   const options = { env, logger: silentLogger };
   const view = viewUnopened(config.store, options);
   const open = (memories: Pick<DiagnosisStore, "list">) =>
-    openDiagnosis({ ...options, config: () => config, memories, view, askKeys });
+    openDiagnosis({ ...options, config: () => config, memories, view, readKeys });
   const pollOnce = createPollCluster(open({ list }).forStatus, systemClock, TERMINAL_POLL_TIMEOUT_MS);
   return {
     identityMemory,
@@ -91,11 +91,11 @@ export function createTerminalDiagnosis(
 
 type PeekedClusters = Pick<TerminalDiagnosis, "identityMemory"> &
   Pick<DiagnosisStore, "list"> & {
-    /** Resolves when `identityMemory` has what the store knows, or the store has not answered in time. */
+    /** Resolves when `identityMemory` has what the store knows, or the store has not responded in time. */
     readonly recalled: Promise<void>;
   };
 
-/** Begins to read the store at once, so that it is done when the nodes have answered. */
+/** Begins to read the store at once, so that it is done when the nodes have responded. */
 export function peekClusters(
   { store, clusters }: Pick<Config, "store" | "clusters">,
   env: DiagnosisOptions["env"],

@@ -44,14 +44,17 @@ export function createKeyWatches(
   return { all: watches.items, follow };
 }
 
-/** For the description and again for the round trip. A person waits for the answer, and `doctor` ends within 30 s. */
-export const ASK_MS = 12_000;
+/** Applies to describing the key, and again to the round trip. A person waits for the result, and `doctor` exits within 30 s. */
+export const KMS_TIMEOUT_MS = 12_000;
 
 /** `config.clusters` is read for each question, because a reload may change the keys. */
 export function createKeyServices(
   config: { readonly clusters: readonly WithKeys[] },
   environment: SecretEnvironment,
-  { timeoutMs = ASK_MS, isStateOnly = false }: { readonly timeoutMs?: number; readonly isStateOnly?: boolean } = {},
+  {
+    timeoutMs = KMS_TIMEOUT_MS,
+    isStateOnly = false,
+  }: { readonly timeoutMs?: number; readonly isStateOnly?: boolean } = {},
 ): KeyServices {
   // An opened key keeps its login, so a step that watches does not log in at every poll.
   const opened = new WeakMap<KmsKey, Key>();
@@ -62,7 +65,7 @@ export function createKeyServices(
     return key;
   };
   return {
-    ask: async (cluster, { signal }) => {
+    request: async (cluster, { signal }) => {
       const { kmsKeys = [] } = config.clusters.find(({ name }) => name === cluster) ?? {};
       const reading = { timers: systemTimers, signal, timeoutMs };
       const reports = await Promise.all(

@@ -24,8 +24,8 @@ export type DiagnosisOptions = {
   readonly view: ViewStore;
   /** Only the server has watches. Any other process follows the memory that the server stores. */
   readonly watches?: { readonly backups: readonly BackupWatch[]; readonly keys: readonly KeyWatch[] };
-  /** For a command that asks for the keys anyway. */
-  readonly askKeys?: KeyServices["ask"] | undefined;
+  /** For a command that queries the keys anyway. */
+  readonly readKeys?: KeyServices["request"] | undefined;
 };
 
 /** One diagnosis with one memory, for three kinds of caller. */
@@ -34,7 +34,7 @@ export type Diagnoses = {
   readonly forScrapes: Diagnosis;
   /** Adds the firing alerts. */
   readonly forStatus: Diagnosis;
-  /** Asks the KMS at every look, because a restart may follow. */
+  /** Queries the KMS at every poll, because a restart may follow. */
   readonly forRuns: Diagnosis;
   readonly memory: StoredMemory;
 };
@@ -109,7 +109,7 @@ function keySource({
   config,
   env,
   watches,
-  askKeys,
+  readKeys,
 }: DiagnosisOptions): (cluster: string, isFresh: boolean) => Sources["keys"] {
   const settings = {
     get clusters() {
@@ -120,7 +120,7 @@ function keySource({
   return (name, isFresh) => {
     if (!config().clusters.some((each) => each.name === name && (each.kmsKeys ?? []).length > 0)) return undefined;
     return async ({ signal, timeoutMs }) => {
-      if (askKeys !== undefined) return await askKeys(name, { signal });
+      if (readKeys !== undefined) return await readKeys(name, { signal });
       if (watches !== undefined && !isFresh)
         return watches.keys.filter(({ cluster }) => cluster === name).map(({ report }) => report());
       services ??= (await import("./kms-keys.ts")).createKeyServices(
@@ -128,7 +128,7 @@ function keySource({
         { env },
         { timeoutMs, isStateOnly: true },
       );
-      return await services.ask(name, { signal });
+      return await services.request(name, { signal });
     };
   };
 }

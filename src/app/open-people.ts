@@ -43,7 +43,7 @@ export function openPeople({ config, env, logger, ...more }: OpenPeopleOptions):
   });
 }
 
-/** Uses no cached answer of Slack or of a schedule: a call depends on it. */
+/** Uses no cached response from Slack or an on-call schedule, because a call depends on the result. */
 export async function identifyAgain(options: OpenPeopleOptions, persons: readonly Person[]): Promise<readonly Actor[]> {
   return await Promise.all(persons.map(openPeople(options).again));
 }

@@ -57,7 +57,7 @@ export function openSignIn(served: Served, config: SignInConfig, publicUrl: stri
     }),
     provider: oidc && {
       begin: async (next) => await provider().begin(next).catch(hideCaFile),
-      finish: async (answer, pending) => await provider().finish(answer, pending).catch(hideCaFile),
+      finish: async (response, pending) => await provider().finish(response, pending).catch(hideCaFile),
     },
     proxy: proxy && logged(trustProxy({ ...proxy, readSecret: proxy.secret && reading(proxy.secret), claims }), logger),
     verify: async (token, readUserinfo) =>
@@ -75,7 +75,7 @@ export function openSignIn(served: Served, config: SignInConfig, publicUrl: stri
     // Without Slack, the engine begins with the first request that needs it.
     runs: {
       start: async (request) => await (await runs.begin()).start(request),
-      ask: async (request) => await (await runs.begin()).ask(request),
+      request: async (request) => await (await runs.begin()).request(request),
     },
   };
 }

@@ -67,7 +67,7 @@ export async function openSlack(parts: SlackParts): Promise<SlackBot> {
     forgetGroups: people.forgetSlack,
     approvers: async (gate) => await slackApprovers(people, gate, reloadable.config.current().access.groups),
     memberOf: ({ id }) => people.memberOf(id),
-    askWhom: async () => await people.slackIds({ role: "admin" }),
+    listAdmins: async () => await people.slackIds({ role: "admin" }),
     breakGlass: () => reloadable.config.current().access.breakGlass.enabled,
     match: (group, runbook) => matchGroup(group, reloadable.runbooks.current(), runbook),
     drawChart: async (chart) => await (await import("../slack/draw/chart/draw-chart.ts")).drawChart(chart),
@@ -142,23 +142,23 @@ function userGroupOf(group: GroupEntry | undefined): string | undefined {
 }
 
 /**
- * Finds the runbook for an alert group (or takes `asked`) and fills in the inputs on which its alerts agree. Resolved
- * alerts count only if none is firing.
+ * Finds the runbook for an alert group (or takes `requested`) and fills in the inputs on which its alerts agree.
+ * Resolved alerts count only if none is firing.
  */
 export function matchGroup(
   group: Pick<AlertGroup, "alerts" | "notShown">,
   catalog: Runbooks,
-  asked?: string,
+  requested?: string,
 ): GroupMatch | undefined {
   const runbooks = [...catalog.values()].map(({ runbook, layer }) => ({ ...runbook, layer }));
-  const answerOf = ({ labels }: AlertFact): string | undefined => matchRunbook(labels, runbooks)?.runbook;
+  const runbookIdOf = ({ labels }: AlertFact): string | undefined => matchRunbook(labels, runbooks)?.runbook;
   const firing = group.alerts.filter(({ status }) => status === "firing");
   const alerts = firing.length > 0 ? firing : group.alerts;
-  const answers = [...new Set(alerts.flatMap((alert) => answerOf(alert) ?? []))];
-  const runbook = catalog.get(asked ?? answers[0] ?? "")?.runbook;
+  const runbookIds = [...new Set(alerts.flatMap((alert) => runbookIdOf(alert) ?? []))];
+  const runbook = catalog.get(requested ?? runbookIds[0] ?? "")?.runbook;
   if (runbook === undefined) return undefined;
   const filled = alerts
-    .filter((alert) => answerOf(alert) === runbook.id || runbook.alerts.includes(alert.labels["alertname"] ?? ""))
+    .filter((alert) => runbookIdOf(alert) === runbook.id || runbook.alerts.includes(alert.labels["alertname"] ?? ""))
     .map(({ labels }) => fillInputs(labels, runbook.inputs));
   const inputs: Record<string, string> = {};
   const choices: Record<string, readonly string[]> = {};
@@ -171,5 +171,5 @@ export function matchGroup(
     if (values.length > 1 || mayBeMore) choices[name] = values;
     else inputs[name] = first;
   }
-  return { runbook: runbook.id, inputs, choices, others: answers.filter((id) => id !== runbook.id) };
+  return { runbook: runbook.id, inputs, choices, others: runbookIds.filter((id) => id !== runbook.id) };
 }

@@ -37,8 +37,8 @@ async function connect(config: StoreConfig, options: OpenStoreOptions): Promise<
 
 /** Returns the database's version and changes nothing. Throws `FailureError` if it is unreachable. */
 export async function probePostgres(config: Postgres, options: OpenStoreOptions): Promise<string> {
-  const { askVersion } = await import("../runs/store/postgres/open.ts");
-  return await askVersion(postgresOptions(config, options));
+  const { fetchVersion } = await import("../runs/store/postgres/open.ts");
+  return await fetchVersion(postgresOptions(config, options));
 }
 
 /** Creates and changes nothing. */

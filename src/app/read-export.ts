@@ -13,7 +13,7 @@ import { openPrometheus } from "./open-prometheus.ts";
 import type { Core } from "./core.ts";
 import { systemClock } from "./system.ts";
 
-/** Only a post-mortem's draft needs `config` and `env`, to ask Prometheus. */
+/** Only a post-mortem's draft needs `config` and `env`, to query Prometheus. */
 type Exporting = Pick<Core, "store" | "runs"> & {
   readonly config?: Pick<Config, "prometheus">;
   readonly env?: Readonly<Record<string, string | undefined>>;

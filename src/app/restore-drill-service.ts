@@ -13,7 +13,7 @@ type Deps = {
   readonly logger: Logger;
 };
 
-/** The restore drills of runbooks. The drill's code is loaded when a run first asks for it. */
+/** The restore drills of runbooks. The drill's code is loaded when a run first needs it. */
 export function createRestoreDrills({ clusters, environment, records, logger }: Deps): RestoreDrills {
   const configOf = (name: string): ClusterConfig => {
     const found = clusters().find((cluster) => cluster.name === name);

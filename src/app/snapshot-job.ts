@@ -12,7 +12,7 @@ import { systemClock, systemTimers } from "./system.ts";
 type JobOptions = Pick<Job, "source" | "logger"> & {
   readonly backup: Backup;
   readonly take: Take;
-  /** All destinations of the cluster. Asked at each use, like the verifier, because a reload may replace them. */
+  /** All destinations of the cluster. Called at each use, like the verifier, because a reload may replace them. */
   readonly backups: () => readonly Backup[];
   /** True if a destination may be missing from `backups`, because its entry has a mistake. */
   readonly hasErrors: () => boolean;

@@ -13,7 +13,7 @@ type SourceOptions = {
   readonly config: ClusterConfig;
   /** Without a token or a login of its own, the cluster's read token is used. */
   readonly login: SnapshotLogin | undefined;
-  /** Asked at each use, because a reload may replace it. */
+  /** Called at each use, because a reload may replace it. */
   readonly cluster: () => VaultCluster;
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly logger: Logger;

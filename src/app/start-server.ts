@@ -134,7 +134,7 @@ type ReadinessParts = {
 const SLACK_WAIT_MS = 10_000;
 
 /**
- * Answers `/-/ready`. At the start it waits for the first connection to Slack, so that a rolling update does not stop
+ * Handles `/-/ready`. At the start it waits for the first connection to Slack, so that a rolling update does not stop
  * the last connected replica. After that it is ALWAYS ready: a failing probe would take the metrics and the webhook
  * away just when they are needed.
  */

@@ -26,7 +26,7 @@ import { systemClock, systemTimers } from "./system.ts";
 export type ServeFlags = {
   /** Instead of `exporter.webConfigFile`. */
   readonly webConfigFile?: string | undefined;
-  /** A second address or Unix socket that answers only `/-/healthy` and `/-/ready`, without TLS or login. */
+  /** A second address or Unix socket that serves only `/-/healthy` and `/-/ready`, without TLS or login. */
   readonly healthListen?: string | undefined;
   /** Turns `exporter.compatMetrics` on, whatever the file says. */
   readonly compatMetrics?: boolean | undefined;

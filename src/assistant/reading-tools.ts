@@ -14,7 +14,7 @@ const clusters = defineTool({
   description:
     "Begin here. Diagnoses each Vault or OpenBao cluster now: its problems with what helps and the runbook for each, what must NOT be done now, what is not known, its nodes, and its numbers and backups.",
   input: z.strictObject({ cluster: Name.optional().describe("Default: all clusters.") }),
-  answer: async (reach, { cluster: name }) => {
+  handle: async (reach, { cluster: name }) => {
     const all = reach.clusters();
     const wanted = all.filter((cluster) => name === undefined || cluster.name === name);
     if (name !== undefined && wanted.length === 0)
@@ -52,7 +52,7 @@ const alerts = defineTool({
   name: "alerts",
   description: "Lists the alerts that fire, each with the runbook that answers it and that runbook's inputs.",
   input: z.strictObject({}),
-  answer: async (reach) => {
+  handle: async (reach) => {
     const firing = await reach.alerts?.();
     if (firing === undefined) return "the alerts are not known: Alertmanager does not notify sealwatch";
     const shown = firing
@@ -70,7 +70,7 @@ const runs = defineTool({
     cluster: Name.exactOptional(),
     limit: z.int().min(1).max(100).default(20),
   }),
-  answer: async (reach, filter) =>
+  handle: async (reach, filter) =>
     (await reach.runs.summaries(filter)).map(({ id, summary: { runbook, cluster, state, startedAt, startedBy } }) => {
       return { id, runbook, cluster, state, startedAt: toIso(startedAt), startedBy };
     }),
@@ -80,7 +80,7 @@ const run = defineTool({
   name: "run",
   description: "Shows one run: what each step found, people's notes, what it waits for, and which person must act.",
   input: z.strictObject({ id: Name }),
-  answer: async (reach, { id }) => {
+  handle: async (reach, { id }) => {
     const loaded = await reach.runs.get(id);
     return loaded === undefined
       ? "there is no such run; the tool runs lists them"
@@ -92,10 +92,10 @@ const runbooks = defineTool({
   name: "runbooks",
   description: "Lists the runbooks, the alerts that each answers, and whether it only reads.",
   input: z.strictObject({}),
-  answer: (reach) =>
+  handle: (reach) =>
     [...reach.catalog().values()].map((entry) => {
-      const { id, title, alerts: answers } = entry.runbook;
-      return { id, title, alerts: answers, onlyReads: !changesSomething(entry) };
+      const { id, title, alerts: alertNames } = entry.runbook;
+      return { id, title, alerts: alertNames, onlyReads: !changesSomething(entry) };
     }),
 });
 
@@ -104,7 +104,7 @@ const runbook = defineTool({
   description:
     "Explains one runbook: what the trouble means, its inputs, its steps and gates in words, and when to escalate.",
   input: z.strictObject({ id: Name }),
-  answer: (reach, { id }) => {
+  handle: (reach, { id }) => {
     const entry = reach.catalog().get(id);
     if (entry === undefined) return whyNoRunbook(reach, id);
     const { title, meaning, impact, verify, escalate, rollback, departs, inputs } = entry.runbook;
@@ -130,7 +130,7 @@ const metric = defineTool({
   name: "metric",
   description: "Says what a metric of sealwatch means, and when it has no sample. A part of a name finds several.",
   input: z.strictObject({ name: Name.min(1) }),
-  answer: async (reach, { name }) => {
+  handle: async (reach, { name }) => {
     const found = (await reach.metrics()).filter((each) => each.name.includes(name.trim().toLowerCase()));
     if (found.length === 0) return "sealwatch exports no such metric; try a part of the name, such as lease";
     return {

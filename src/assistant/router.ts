@@ -4,7 +4,7 @@ import { createMcpHandler } from "@modelcontextprotocol/server";
 import express, { type Request as ExpressRequest, type Response as ExpressResponse, type Router } from "express";
 import { FailureError } from "../lib/failure.ts";
 import { Secret } from "../lib/secret.ts";
-import { answerFailure } from "../web/api.ts";
+import { handleFailure } from "../web/api.ts";
 import type { SignIn } from "../web/sign-in/sign-in.ts";
 import { bearerOf } from "../web/sign-in/visitor.ts";
 import { createAssistantServer } from "./server.ts";
@@ -13,8 +13,8 @@ import type { Reach } from "./tool.ts";
 type Door = Pick<SignIn, "sessions" | "actorOf" | "publicUrl">;
 
 /**
- * `/mcp`. It takes only a token that was made for an assistant: one that could approve must never lie in an assistant's
- * configuration. It keeps no state between requests, so any replica may answer.
+ * `/mcp`. It takes only a token that was made for an assistant: one that could approve must never be stored in an
+ * assistant's configuration. It keeps no state between requests, so any replica may respond.
  */
 export function createAssistantRouter(reach: Reach, { sessions, actorOf, publicUrl }: Door): Router {
   const handler = createMcpHandler(
@@ -39,7 +39,7 @@ export function createAssistantRouter(reach: Reach, { sessions, actorOf, publicU
     const authInfo = { token: token.reveal(), clientId: "assistant", scopes: [] };
     await send(await handler.fetch(toWebRequest(request, `${publicUrl}/mcp`), { authInfo }), response);
   });
-  router.use(answerFailure);
+  router.use(handleFailure);
   return router;
 }
 

@@ -4,7 +4,7 @@ import { createKeyedMutex } from "../lib/keyed-mutex.ts";
 import { suggestion } from "../lib/nearest.ts";
 import type { Actor } from "../people/access/person.ts";
 import { viewRun } from "../runs/engine/view.ts";
-import type { RunAnswer, StartRequest } from "../runs/runner/ports.ts";
+import type { RunResponse, StartRequest } from "../runs/runner/ports.ts";
 import { prepareStart, startCommands } from "../web/prepare-start.ts";
 import { Name, whyNoRunbook } from "./reading-tools.ts";
 import { describeRun } from "./describe-run.ts";
@@ -23,7 +23,7 @@ const prepareRun = defineTool({
   description:
     "Checks a runbook's inputs, and gives the link and the commands with which YOUR PERSON can start it. It starts nothing.",
   input: Input,
-  answer: (reach, { runbook: id, inputs }) => {
+  handle: (reach, { runbook: id, inputs }) => {
     const runbook = reach.catalog().get(id)?.runbook;
     if (runbook === undefined) return whyNoRunbook(reach, id);
     const declared = Object.keys(runbook.inputs);
@@ -47,7 +47,7 @@ const dryRun = defineTool({
     "Makes a dry run of any runbook: it reads the cluster, says which calls a real run would make and who must approve them, and changes nothing. It is recorded under your person's name.",
   input: Input,
   startsRun: true,
-  answer: async (reach, input, by) => await startAndFollow(reach, { ...input, by, dryRun: true }),
+  handle: async (reach, input, by) => await startAndFollow(reach, { ...input, by, dryRun: true }),
 });
 
 const startReadingRun = defineTool({
@@ -56,7 +56,7 @@ const startReadingRun = defineTool({
     "Starts a runbook that only reads; the tool runbooks says which do. Any other is refused. It is recorded under your person's name, and only people can answer its questions.",
   input: Input,
   startsRun: true,
-  answer: async (reach, input, by) => await startAndFollow(reach, { ...input, by }),
+  handle: async (reach, input, by) => await startAndFollow(reach, { ...input, by }),
 });
 
 export const RUN_TOOLS = [prepareRun, dryRun, startReadingRun];
@@ -65,12 +65,12 @@ export const RUN_TOOLS = [prepareRun, dryRun, startReadingRun];
 const FOLLOW_MS = 30_000;
 const POLL_MS = 200;
 
-/** Answers when the run has ended or waits for a person. After `FOLLOW_MS` it is shown as it stands. */
+/** Returns when the run has ended or waits for a person. After `MAX_WAIT_MS` it returns the run's current state. */
 async function startAndFollow(reach: Reach, request: Omit<StartRequest, "origin">): Promise<object | string> {
-  const answer = await inTurn(request.by.id, async () => await startWithinLimit(reach, request));
-  if (!answer.ok) return answer.why;
+  const result = await inTurn(request.by.id, async () => await startWithinLimit(reach, request));
+  if (!result.ok) return result.why;
   for (let waitedMs = 0; ; waitedMs += POLL_MS) {
-    const loaded = await reach.runs.get(answer.runId);
+    const loaded = await reach.runs.get(result.runId);
     if (loaded === undefined) return "the run was started, and cannot be found";
     if (viewRun(loaded.run).state !== "running" || waitedMs >= FOLLOW_MS) return describeRun(loaded, reach.publicUrl);
     await wait(POLL_MS, reach.timers);
@@ -82,7 +82,7 @@ const inTurn = createKeyedMutex().run;
 /** Each run posts to Slack and reads a cluster that may be struggling, and an assistant can be talked into a loop. */
 const LIMIT = { runs: 10, withinMs: 10 * 60_000 };
 
-async function startWithinLimit(reach: Reach, request: Omit<StartRequest, "origin">): Promise<RunAnswer> {
+async function startWithinLimit(reach: Reach, request: Omit<StartRequest, "origin">): Promise<RunResponse> {
   if ((await countRecent(reach, request.by)) < LIMIT.runs)
     return await reach.runs.start({ ...request, origin: { surface: "assistant" } });
   return {

@@ -29,7 +29,7 @@ export type Tool<Input extends z.ZodObject = z.ZodObject> = {
   /** It leaves a run in the store. */
   readonly startsRun?: true;
   /** `by` is already marked as the assistant. A string is a refusal. */
-  readonly answer: (reach: Reach, input: z.infer<Input>, by: Actor) => Promise<object | string> | object | string;
+  readonly handle: (reach: Reach, input: z.infer<Input>, by: Actor) => Promise<object | string> | object | string;
 };
 
 export function defineTool<Input extends z.ZodObject>(tool: Tool<Input>): Tool {

@@ -83,23 +83,23 @@ type ParsedLine = {
   readonly isPartial: boolean;
 };
 
-const ANSWER = ',"response":{';
+const RESPONSE_KEY = ',"response":{';
 /** Below this length, parsing a whole line is faster than checking whether its response can be skipped. */
 const LONG = 8192;
 
 /**
  * Parses a line from its first brace. In a long record the response is skipped, unless it issues a token or is followed
- * by an error. A line that was cut inside its response (lists of leases are long) still shows who asked for what. Its
+ * by an error. A line that was cut inside its response (lists of leases are long) still shows who requested what. Its
  * error may be lost, but failed requests have no long responses.
  */
 export function parseLine(text: string, isCut: boolean): ParsedLine {
   const begin = text.startsWith("{") ? text : text.slice(Math.max(0, text.indexOf("{")));
-  const skipsAnswer = !isCut && begin.length >= LONG && !givesAway(begin);
-  const quick = skipsAnswer ? recordBeforeAnswer(begin) : undefined;
+  const skipsResponse = !isCut && begin.length >= LONG && !givesAway(begin);
+  const quick = skipsResponse ? recordBeforeResponse(begin) : undefined;
   if (quick !== undefined) return { record: quick, json: undefined, isPartial: false };
   const json = isCut ? undefined : parseWhole(begin);
   if (json !== undefined) return { record: recordOf(json), json, isPartial: false };
-  const record = recordBeforeAnswer(begin);
+  const record = recordBeforeResponse(begin);
   return { record, json, isPartial: record !== undefined };
 }
 
@@ -139,8 +139,8 @@ const TIME_AND_TYPE = /,"time":"[^"]+","type":"response"\}$/u;
  * Cutting at the wrong place cannot give valid JSON: inside a string the quotes would be escaped, and in a nested
  * object a brace would be missing.
  */
-function recordBeforeAnswer(text: string): AuditRecord | undefined {
-  const at = text.indexOf(ANSWER);
+function recordBeforeResponse(text: string): AuditRecord | undefined {
+  const at = text.indexOf(RESPONSE_KEY);
   if (at === -1) return undefined;
   const end = TIME_AND_TYPE.exec(text.slice(-TAIL_BYTES))?.[0] ?? "}";
   const json = parseWhole(text.slice(0, at) + end);
@@ -152,7 +152,7 @@ function recordBeforeAnswer(text: string): AuditRecord | undefined {
  * `mount_accessor`, which must not match.
  */
 function givesAway(text: string): boolean {
-  const at = text.indexOf(ANSWER);
+  const at = text.indexOf(RESPONSE_KEY);
   return !text.endsWith("}}") || text.includes('"accessor":"', at) || text.includes('"wrapped_accessor":"', at);
 }
 
@@ -165,9 +165,10 @@ export function parseWhole(text: string): object | undefined {
 
 /** The caller. In the response to a login, `auth` is the new token, and the caller had none. */
 function actorOf({ type, auth, request, response }: Line): NamedToken {
-  const asked = short(request?.client_token_accessor);
+  const requestAccessor = short(request?.client_token_accessor);
   const logged = tokenOf(auth);
-  if (asked !== "") return logged.accessor === asked ? logged : { accessor: asked, displayName: "", entityId: "" };
+  if (requestAccessor !== "")
+    return logged.accessor === requestAccessor ? logged : { accessor: requestAccessor, displayName: "", entityId: "" };
   const login = type === "response" && response?.auth !== undefined && response.auth !== null;
   return login ? NO_TOKEN : logged;
 }

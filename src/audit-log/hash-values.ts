@@ -16,7 +16,7 @@ export type HashOptions = {
   readonly signal: AbortSignal;
 };
 
-/** Asks Vault how an audit device writes this value. */
+/** Has Vault hash a value with an audit device's salt. */
 export async function hashValue({ node, device, signal }: HashOptions, value: string): Promise<string> {
   return await node.read(auditHash(device, value), { signal });
 }
@@ -32,10 +32,10 @@ export async function withOtherDevices<T>(
   const bare = (name: string): string => name.replace(/\/$/u, "");
   try {
     const devices = (await node.read(sysAudit, { signal })).map(({ path }) => bare(path));
-    const answers = new Map<string, T>();
+    const results = new Map<string, T>();
     for (const other of devices.filter((each) => each !== bare(device)))
-      answers.set(other, await task({ node, device: other, signal }));
-    return answers;
+      results.set(other, await task({ node, device: other, signal }));
+    return results;
   } catch (error) {
     if (signal.aborted || !(error instanceof FailureError)) throw error;
     return undefined;
@@ -105,18 +105,18 @@ export async function prepareValueSearch(options: HashOptions, values: readonly 
     hashes: new Set([...hashes, ...[...(others?.values() ?? [])].flat()]),
   });
   const seen = new Set<string>();
-  const asked = new Set<string>();
+  const seenInHashCalls = new Set<string>();
   return {
     searchTerms: { plain, hashes },
     see: (record, text) => {
       // A live log also holds the hashing calls above. They prove which salt it has, but are not a use of the value.
-      const set = record.path.startsWith("sys/audit-hash/") ? asked : seen;
+      const set = record.path.startsWith("sys/audit-hash/") ? seenInHashCalls : seen;
       for (const value of findValues(record, text)) set.add(value);
     },
     result: () => {
       const isSeen = (form: string): boolean => seen.has(form) || seen.has(hashOf.get(form) ?? form);
       const wrote = (ofDevice: readonly string[]): boolean =>
-        ofDevice.some((hash) => seen.has(hash) || asked.has(hash));
+        ofDevice.some((hash) => seen.has(hash) || seenInHashCalls.has(hash));
       return {
         device: options.device,
         count: values.length,

@@ -8,7 +8,7 @@ import type { ReadSnapshot } from "./read-snapshot.ts";
 
 /** What lies in `NAME.json` beside a snapshot that sealwatch took. Keys that a later release adds are ignored. */
 const SnapshotMetadata = z.object({
-  /** When the node was asked, as `2026-03-01T06:00:00.000Z`. */
+  /** When the snapshot was requested, as `2026-03-01T06:00:00.000Z`. */
   takenAt: z.iso.datetime(),
   bytes: z.int().positive(),
   /** Of the whole file, in hex. */

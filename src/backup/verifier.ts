@@ -106,8 +106,12 @@ function createReader(options: VerifierOptions, stop: AbortSignal): Reader {
   // A hung system call cannot be interrupted. Until it returns, no other object gets its turn.
   let hung: Verification | undefined;
   const known = (object: BackupObject): Verification => results.get(keyOf(object)) ?? hung ?? PENDING;
-  const attempt = async (object: BackupObject, given?: Verification, asked?: ReadOptions): Promise<Verification> => {
-    const { signal = stop, reserveBytes = 0, onPiece } = asked ?? {};
+  const attempt = async (
+    object: BackupObject,
+    given?: Verification,
+    readOptions?: ReadOptions,
+  ): Promise<Verification> => {
+    const { signal = stop, reserveBytes = 0, onPiece } = readOptions ?? {};
     const before = known(object);
     const excuse = given ?? budget.refusal(object.sizeBytes, reserveBytes);
     // If failed reads have used up the budget, their cause is the news.
@@ -132,7 +136,7 @@ function createReader(options: VerifierOptions, stop: AbortSignal): Reader {
   return {
     known,
     attempt,
-    read: async (object, asked) => await attempt(object, undefined, asked),
+    read: async (object, readOptions) => await attempt(object, undefined, readOptions),
     usage: () => ({ budgetBytes, readBytes: budget.total(), evaluatedAt }),
   };
 }

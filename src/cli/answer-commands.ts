@@ -194,10 +194,10 @@ function addAnswer(program: Command, cli: Cli, answer: Answer): void {
   command.action(async (runId: string, extra: unknown) => {
     const options = command.opts<AnswerOptions>();
     const given = givenBy(options, extra);
-    const { askRun } = await import("./run/answer-run.ts");
+    const { sendRunRequest } = await import("./run/answer-run.ts");
     const make = async (run: LoadedRun["run"], by: Actor): Promise<RunRequest | undefined> =>
       await complete(answer, { run, by, given }, cli);
-    await withAnyTerminal(cli, command, async (terminal) => await askRun(terminal, runId, make, options.json));
+    await withAnyTerminal(cli, command, async (terminal) => await sendRunRequest(terminal, runId, make, options.json));
   });
 }
 

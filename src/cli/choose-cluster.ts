@@ -4,7 +4,7 @@ import { suggestion } from "../lib/nearest.ts";
 
 /**
  * The cluster that `--cluster` names, or the only one; a string says why there is none. A cluster that was left out for
- * its errors still counts, or a command would act on the other one unasked.
+ * its errors still counts, or a command would act on the other one by surprise.
  */
 export function chooseCluster(settings: ConfigSettings, name: string | undefined): ClusterConfig | string {
   const names = allClusterNames(settings);

@@ -5,7 +5,7 @@ import { builtinRunbooks } from "../lib/package/files.ts";
 import { defaultConfigFile } from "./options.ts";
 import type { Env } from "./settings.ts";
 
-/** Each script asks `sealwatch complete`, so it stays right after an upgrade. Without an offer, the shell offers files. */
+/** Each script calls `sealwatch complete`, so it stays right after an upgrade. Without a suggestion, the shell offers files. */
 export const COMPLETION_SCRIPTS: Readonly<Record<string, string>> = {
   bash: `_sealwatch() {
   local line=\${COMP_LINE:0:COMP_POINT} words
@@ -37,7 +37,7 @@ complete -c sealwatch -f -a '(__sealwatch_offers)'
 `,
 };
 
-/** What the last of these words may become. It reads files only: it asks no server and opens no store. */
+/** The completions of the last word. It reads files only: it contacts no server and opens no store. */
 export async function complete(program: Command, typed: readonly string[], env: Env): Promise<readonly string[]> {
   const word = typed.at(-1) ?? "";
   const { command, given, option } = walk(program, typed.slice(0, -1));

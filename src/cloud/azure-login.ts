@@ -75,7 +75,7 @@ async function openIdentity(secret: string | undefined, options: EntraLoginOptio
   const { ClientSecretCredential, DefaultAzureCredential } = await import("@azure/identity");
   const { tenantId, clientId } = options;
   const shared = {
-    // The host is Microsoft's, or the one in AZURE_AUTHORITY_HOST, so there is no need to ask a second host about it.
+    // The host is Microsoft's, or the one in AZURE_AUTHORITY_HOST, so there is no need to query a second host about it.
     disableInstanceDiscovery: true,
     retryOptions: { maxRetries: limits.attempts - 1, retryDelayInMs: limits.pauseMs },
     ...(await ownConnections(options, limits)),

@@ -18,7 +18,7 @@ export class ExplainedError extends Error {
   }
 }
 
-/** An answer with an error's status. It keeps nothing else of the answer, which may repeat the credentials. */
+/** A response with an error status. It keeps nothing else of the response, which may repeat the credentials. */
 export class Refusal extends Error {
   readonly status: number;
   /** The service's error code, such as `BlobNotFound`; empty if it gave none. */

@@ -16,7 +16,7 @@ export type CloudLimits = {
   readonly pauseMs: number;
   /** Most pages in one listing. A page has up to 1000 objects. */
   readonly pages: number;
-  /** Of an answer that is not an object's content. */
+  /** The size limit of a response that is not an object's content. */
   readonly bodyBytes: number;
   /** An upload holds one part in memory. Google wants a multiple of 256 KiB; Azure's 50 000 parts make 400 GB. */
   readonly partBytes: number;
@@ -38,15 +38,15 @@ export type CloudRequest = {
   readonly headers: Readonly<Record<string, string>>;
   readonly body?: string | Uint8Array | undefined;
   readonly signal: AbortSignal;
-  /** The answer is an object's content, of any size. */
+  /** The response is an object's content, of any size. */
   readonly isDownload?: boolean;
-  /** The status 401 is an answer, which says how to log in. */
+  /** The status 401 is an expected response, which says how to log in. */
   readonly expectsChallenge?: boolean;
   /** Replaces the limit, for a call during which the server works. */
   readonly silenceMs?: number | undefined;
 };
 
-export type CloudAnswer = {
+export type CloudResponse = {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
   readonly text: string;
@@ -55,13 +55,13 @@ export type CloudAnswer = {
 };
 
 /** Throws `Refusal` for an error's status. Follows no redirect. */
-export type Send = (request: CloudRequest) => Promise<CloudAnswer>;
+export type Send = (request: CloudRequest) => Promise<CloudResponse>;
 
 type TransportOptions = {
   readonly limits: CloudLimits;
   readonly proxies: ProxyVariables | undefined;
   /** Finds the service's error code in a response. */
-  readonly errorCodeOf: (answer: CloudAnswer) => unknown;
+  readonly errorCodeOf: (result: CloudResponse) => unknown;
 };
 
 /**
@@ -86,10 +86,10 @@ export function createTransport(options: TransportOptions): Send {
   };
 }
 
-/** Google's answer to a part that is not the last one. */
+/** Google's response to a part that is not the last one. */
 export const RESUME_INCOMPLETE = 308;
 
-async function exchange(pool: Dispatcher, request: CloudRequest, options: TransportOptions): Promise<CloudAnswer> {
+async function exchange(pool: Dispatcher, request: CloudRequest, options: TransportOptions): Promise<CloudResponse> {
   const { method, body, signal, silenceMs = options.limits.silenceMs } = request;
   const { origin, pathname, search } = new URL(request.url);
   const isBytes = body instanceof Uint8Array;
@@ -109,17 +109,17 @@ async function exchange(pool: Dispatcher, request: CloudRequest, options: Transp
   const status = response.statusCode;
   const headers = Object.fromEntries(Object.entries(response.headers).map(([name, value]) => [name, String(value)]));
   if (request.isDownload === true && status < 300) {
-    if (status === 206 || !asksForRange(request)) return { status, headers, text: "", stream: response.body };
+    if (status === 206 || !isRangeRequest(request)) return { status, headers, text: "", stream: response.body };
     response.body.destroy();
     throw new ExplainedError("invalid-answer", "the server sends the whole object instead of a range", WRONG_SERVER);
   }
-  const answer = { status, headers, text: await readText(response.body, options.limits.bodyBytes) };
-  if (status < 300 || (status === RESUME_INCOMPLETE && "content-range" in request.headers)) return answer;
-  if (status === 401 && request.expectsChallenge === true) return answer;
-  throw new Refusal(status, options.errorCodeOf(answer));
+  const result = { status, headers, text: await readText(response.body, options.limits.bodyBytes) };
+  if (status < 300 || (status === RESUME_INCOMPLETE && "content-range" in request.headers)) return result;
+  if (status === 401 && request.expectsChallenge === true) return result;
+  throw new Refusal(status, options.errorCodeOf(result));
 }
 
-function asksForRange({ headers }: CloudRequest): boolean {
+function isRangeRequest({ headers }: CloudRequest): boolean {
   return "range" in headers || "x-ms-range" in headers;
 }
 

@@ -2,7 +2,7 @@ import type { DocumentPath } from "../lib/document/positions.ts";
 import type { Json } from "../lib/json.ts";
 import { suggestion } from "../lib/nearest.ts";
 import {
-  ANSWER,
+  RESPONSE_PREFIX,
   choicesIn,
   enumsIn,
   fillText,
@@ -12,7 +12,7 @@ import {
   wholePlaceholder,
 } from "../lib/placeholders.ts";
 import { inputDefault, readInputValue } from "../runbook/input-value.ts";
-import { checkOutputs, checkProof, patternMistake, type Mistake } from "./check-call-answers.ts";
+import { checkOutputs, checkProof, patternMistake, type Mistake } from "./check-call-responses.ts";
 import { configError, type ConfigProblem } from "./check-config.ts";
 import type { Config } from "./schema.ts";
 import { isSecretName } from "./secret-name.ts";
@@ -207,7 +207,7 @@ function* checkTexts(call: Call, value: Json, at: DocumentPath): Generator<Mista
   if (typeof value !== "object" || value === null) return;
   const entries = Object.entries(value);
   const [key = "", held] = entries.length === 1 ? (entries[0] ?? []) : [];
-  if (held === null && (key.startsWith(ANSWER) || namesOf(call).includes(key)))
+  if (held === null && (key.startsWith(RESPONSE_PREFIX) || namesOf(call).includes(key)))
     yield [at, `YAML reads this as a map; write "{${key}}" in quotes`];
   for (const [name, inner] of entries)
     yield* checkTexts(call, inner, [...at, Array.isArray(value) ? Number(name) : name]);
@@ -217,12 +217,13 @@ function namesOf({ inputs }: Call): readonly string[] {
   return [...Object.keys(inputs), ...BUILT_IN];
 }
 
-function* placeholderMistakes(call: Call, text: string, mayReadAnswer: boolean): Generator<string> {
+function* placeholderMistakes(call: Call, text: string, mayReadResponse: boolean): Generator<string> {
   for (const name of placeholdersIn(text)) {
     if (text.includes(`\${${name}}`))
       yield `write {${name.replace(/^inputs\./u, "")}} without the $: \${…} belongs to runbooks, and no variable is expanded`;
-    else if (name.startsWith(ANSWER) && !mayReadAnswer) yield `{${name}} can stand only in the body of \`deliver\``;
-    else if (!name.startsWith(ANSWER) && !namesOf(call).includes(name))
+    else if (name.startsWith(RESPONSE_PREFIX) && !mayReadResponse)
+      yield `{${name}} can stand only in the body of \`deliver\``;
+    else if (!name.startsWith(RESPONSE_PREFIX) && !namesOf(call).includes(name))
       yield `there is no input "${name}"${suggestion(name, namesOf(call))}`;
   }
 }
@@ -246,11 +247,14 @@ function* checkDelivery(call: Call): Generator<Mistake> {
   if (request !== undefined && ISSUES.test(request.path))
     yield [["deliver"], "a leased credential ends with the token that asked for it, which is revoked after the call"];
   yield* checkTarget(call, deliver, ["deliver"]);
-  const fields = placeholdersIn(JSON.stringify(deliver.body)).filter((name) => name.startsWith(ANSWER));
+  const fields = placeholdersIn(JSON.stringify(deliver.body)).filter((name) => name.startsWith(RESPONSE_PREFIX));
   const example = deliver.wrap === undefined ? "{answer.data.secret_id}" : "{answer.wrap_info.token}";
   if (fields.length === 0)
     yield [["deliver", "body"], `nothing of Vault's answer is delivered; name a field, like "${example}"`];
-  const read = [...fields.map((name) => name.slice(ANSWER.length)), ...Object.values(outputs).map(({ json }) => json)];
+  const read = [
+    ...fields.map((name) => name.slice(RESPONSE_PREFIX.length)),
+    ...Object.values(outputs).map(({ json }) => json),
+  ];
   const isWrapped = deliver.wrap !== undefined;
   const lost = read.find((field) => field !== undefined && field.startsWith("wrap_info.") !== isWrapped);
   if (lost === undefined) return;

@@ -14,8 +14,8 @@ export function checkStatefulSets(clusters: readonly WithKubernetes[]): readonly
 }
 
 /**
- * Why `kubernetes` seems to be copied from another cluster's entry. A guard would then ask one cluster's raft, and its
- * call would delete the other's volume.
+ * Why `kubernetes` seems to be copied from another cluster's entry. A guard would then query one cluster's raft, and
+ * its call would delete the other's volume.
  */
 export function whyForeign(cluster: WithKubernetes, all: readonly WithKubernetes[]): string | undefined {
   const { kubernetes } = cluster;

@@ -20,7 +20,7 @@ export async function openWebAccess(file: string, clock: Clock, logger: Logger):
     const message = `cannot protect the server: ${loading.findings.map(formatFinding).join("; ")}`;
     throw new FailureError({ reason: "refused", retryable: false, message });
   }
-  if (loading.value.asksForHttp2) logger.warn("http2 is not supported; clients get HTTP/1.1", { file });
+  if (loading.value.wantsHttp2) logger.warn("http2 is not supported; clients get HTTP/1.1", { file });
   logWarnings(loading.value, logger);
   return followWebConfig({ file, first: loading.value, clock, logger });
 }
@@ -107,8 +107,8 @@ function fingerprintOf(files: readonly string[]): string {
  * file that is being written is briefly empty or truncated, and still valid.
  */
 function whyRestart(running: WebConfig, loaded: WebConfig): string | undefined {
-  const asks = ({ tls }: WebConfig): string => (tls === undefined ? "no TLS" : String(tls.clientAuth !== "none"));
-  if (asks(running) !== asks(loaded))
+  const tlsMode = ({ tls }: WebConfig): string => (tls === undefined ? "no TLS" : String(tls.clientAuth !== "none"));
+  if (tlsMode(running) !== tlsMode(loaded))
     return "TLS itself, and whether clients are asked for certificates, change only at the next start; restart";
   const dropped = guardsOf(running).filter((guard) => !guardsOf(loaded).includes(guard));
   if (dropped.length === 0) return undefined;

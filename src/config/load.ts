@@ -89,7 +89,7 @@ async function loadWithoutFile(source: Source, why: unknown): Promise<ConfigLoad
   return loading ?? { ok: false, findings: [unreadableFile(file, why, advice)] };
 }
 
-/** The cluster that the `vault` or `bao` command would ask; undefined if no variable names a server. */
+/** The cluster that the `vault` or `bao` command would connect to; undefined if no variable names a server. */
 export async function loadImplicitConfig(given: Omit<ConfigSource, "file">): Promise<ConfigLoading | undefined> {
   const source = { ...DEFAULTS, ...given, file: DEFAULT_CONFIG_FILE };
   const found = configFromEnvironment(source.env);

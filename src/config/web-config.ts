@@ -39,8 +39,8 @@ export type WebConfig = {
   /** bcrypt hashes by user name. If empty, no login is required. */
   readonly users: ReadonlyMap<string, Secret>;
   readonly rateLimit: { readonly intervalMs: number; readonly burst: number } | undefined;
-  /** HTTP/2 is not supported: clients get HTTP/1.1 even if the file asks for it. */
-  readonly asksForHttp2: boolean;
+  /** HTTP/2 is not supported: clients get HTTP/1.1 even if the file enables it. */
+  readonly wantsHttp2: boolean;
   readonly files: readonly string[];
   /** Settings that seem to protect the port but do not. */
   readonly warnings: readonly Finding[];
@@ -55,7 +55,7 @@ export async function loadWebConfig(file: string, readers: ConfigReaders = diskR
   if (typeof text !== "string") return { ok: false, findings: [unreadableFile(file, text)] };
   const reading = readDocument({ file, text, schema: WebConfigFile });
   if (!reading.ok) return reading;
-  const tls = asksForTls(reading.value.tls_server_config) ? reading.value.tls_server_config : undefined;
+  const tls = enablesTls(reading.value.tls_server_config) ? reading.value.tls_server_config : undefined;
   const checked = tls === undefined ? undefined : checkTls(tls, path.dirname(file), readers);
   if (checked !== undefined && checked.problems.length > 0)
     return { ok: false, findings: findingsOf(file, reading.positions, checked.problems) };
@@ -65,7 +65,7 @@ export async function loadWebConfig(file: string, readers: ConfigReaders = diskR
 }
 
 /** As in exporter-toolkit, a section without files and without client authentication means plain HTTP. */
-function asksForTls(tls: TlsServerConfig | undefined): boolean {
+function enablesTls(tls: TlsServerConfig | undefined): boolean {
   if (tls === undefined) return false;
   const named = tls.cert_file ?? tls.key_file ?? tls.client_ca_file ?? tls.client_allowed_sans;
   return named !== undefined || tls.client_auth_type !== "NoClientCert";
@@ -98,7 +98,7 @@ function toWebConfig(file: string, written: WebConfigFile, pems: readonly Pem[])
     ),
     users: new Map(Object.entries(users).map(([user, hash]) => [user, new Secret(hash)])),
     rateLimit: limit.interval === 0 ? undefined : { intervalMs: limit.interval, burst: limit.burst },
-    asksForHttp2: tls !== undefined && http.http2 === true,
+    wantsHttp2: tls !== undefined && http.http2 === true,
     files: [file, ...pems.map((pem) => pem.file)],
   };
 }

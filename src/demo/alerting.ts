@@ -72,13 +72,13 @@ async function notify(
   body: unknown,
 ): Promise<void> {
   const headers = { authorization: `Bearer ${token}`, "content-type": "application/json" };
-  const answer = await fetch(`${address}/alertmanager`, {
+  const response = await fetch(`${address}/alertmanager`, {
     method: "POST",
     headers,
     body: JSON.stringify(body),
     signal,
   });
-  if (!answer.ok) throw new Error(`the webhook answered ${answer.status}`);
+  if (!response.ok) throw new Error(`the webhook answered ${response.status}`);
 }
 
 type About = { readonly rule: DemoRule; readonly address: string; readonly startsAt: string };

@@ -156,8 +156,8 @@ function locate(binary: string): string {
 
 async function readMembers(nodes: DemoCluster["nodes"], leader: string, token: string): Promise<readonly string[]> {
   const address = nodes.find(({ name }) => name === leader)?.address;
-  const answer = await fetch(`${address}/v1/sys/storage/raft/configuration`, { headers: { "X-Vault-Token": token } });
-  return membersOf(await answer.json());
+  const response = await fetch(`${address}/v1/sys/storage/raft/configuration`, { headers: { "X-Vault-Token": token } });
+  return membersOf(await response.json());
 }
 
 function membersOf(body: unknown): readonly string[] {

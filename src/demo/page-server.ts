@@ -30,7 +30,10 @@ export async function startPageServer(): Promise<PageServer> {
   const server = createServer((request, response) => {
     if (!isLocal(request)) send(response, 403, "the demo is for browsers on this machine");
     else if (shown === undefined) send(response, 503, "the demo is starting");
-    else void answer(shown, request, response).catch((error: unknown) => send(response, 409, toFailure(error).message));
+    else
+      void handleRequest(shown, request, response).catch((error: unknown) =>
+        send(response, 409, toFailure(error).message),
+      );
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   return {
@@ -56,7 +59,7 @@ const FILES: ReadonlyMap<string, readonly [file: string, type: string]> = new Ma
   ["/demo/guide.js", ["guide.js", "text/javascript"]],
 ]);
 
-async function answer(shown: Shown, request: IncomingMessage, response: ServerResponse): Promise<void> {
+async function handleRequest(shown: Shown, request: IncomingMessage, response: ServerResponse): Promise<void> {
   const { pathname, searchParams } = new URL(request.url ?? "/", "http://demo");
   const [file, type] = FILES.get(pathname) ?? [];
   if (file !== undefined) send(response, 200, await readFile(programFile(`demo/page/${file}`), "utf8"), type);
@@ -83,14 +86,17 @@ function forward(request: IncomingMessage, response: ServerResponse, address: st
   const { hostname, port } = new URL(address);
   const sent = httpRequest(
     { hostname, port, method: request.method, path: request.url, headers: { ...request.headers, ...headers } },
-    (answered) => {
+    (upstreamResponse) => {
       // The demo's page shows the chat in a frame.
-      const policy = String(answered.headers["content-security-policy"] ?? "").replace(
+      const policy = String(upstreamResponse.headers["content-security-policy"] ?? "").replace(
         "frame-ancestors 'none'",
         "frame-ancestors 'self'",
       );
-      answered.pipe(
-        response.writeHead(answered.statusCode ?? 502, { ...answered.headers, "content-security-policy": policy }),
+      upstreamResponse.pipe(
+        response.writeHead(upstreamResponse.statusCode ?? 502, {
+          ...upstreamResponse.headers,
+          "content-security-policy": policy,
+        }),
       );
     },
   );

@@ -116,11 +116,11 @@ async function refusedStarter(world: DemoWorld, stage: Stage, gate: StandInMessa
   const alice = world.slack.as(PEOPLE.alice);
   await alice.click(gate.ts, ACTIONS.confirmGate);
   await world.slack.waitForView(PEOPLE.alice, VIEWS.confirmGate);
-  const answer = await alice.submit(VIEWS.confirmGate, { [BLOCKS.phrase]: CLUSTER });
+  const response = await alice.submit(VIEWS.confirmGate, { [BLOCKS.phrase]: CLUSTER });
   await stage.see("alice, who started the run, may not approve it", async () =>
-    answer.outcome === "errors" ? true : undefined,
+    response.outcome === "errors" ? true : undefined,
   );
-  if (answer.outcome === "errors") stage.say(Object.values(answer.errors).join(" "));
+  if (response.outcome === "errors") stage.say(Object.values(response.errors).join(" "));
   await alice.close(VIEWS.confirmGate);
 }
 
@@ -128,9 +128,9 @@ async function wrongPhrase(world: DemoWorld, stage: Stage, gate: StandInMessage)
   const bob = world.slack.as(PEOPLE.bob);
   await bob.click(gate.ts, ACTIONS.confirmGate);
   await world.slack.waitForView(PEOPLE.bob, VIEWS.confirmGate);
-  const answer = await bob.submit(VIEWS.confirmGate, { [BLOCKS.phrase]: "stage" });
+  const response = await bob.submit(VIEWS.confirmGate, { [BLOCKS.phrase]: "stage" });
   await stage.see("bob types another cluster's name and is refused", async () =>
-    answer.outcome === "errors" ? true : undefined,
+    response.outcome === "errors" ? true : undefined,
   );
   await bob.close(VIEWS.confirmGate);
 }

@@ -38,7 +38,7 @@ export type Diagnosis = {
   readonly lastLayout: (cluster: string) => Promise<Pick<Seen["last"], "layout" | "members" | "raftHistory">>;
   /** The intentional seals and the upgrade that the last poll found. Makes no request. */
   readonly lastOperations: (cluster: string) => Promise<Operations | undefined>;
-  /** Vault or OpenBao, according to the last node that answered. Makes no request. */
+  /** Vault or OpenBao, according to the last node that responded. Makes no request. */
   readonly lastProduct: (cluster: string) => Promise<Product>;
   /** The raft index of the last leader that was seen, and when that was. Makes no request. */
   readonly lastServed: (cluster: string) => Promise<Dated<number> | undefined>;
@@ -252,8 +252,8 @@ function keptOf(facts: Seen["facts"]): Seen["last"] {
 }
 
 /**
- * Remembers the cluster id once a majority of nodes agree on it. A single node that answers later may belong to another
- * cluster.
+ * Remembers the cluster id once a majority of nodes agree on it. A single node that responds later may belong to
+ * another cluster.
  */
 async function rememberIdentity(reads: Reads, { nodes }: Observation): Promise<void> {
   const { cluster } = reads;
@@ -266,7 +266,7 @@ async function rememberIdentity(reads: Reads, { nodes }: Observation): Promise<v
   }
 }
 
-/** With a blocked audit device, HashiCorp's Vault answers after 20 s. */
+/** With a blocked audit device, HashiCorp's Vault responds after 20 s. */
 export const SLOW_READ_TIMEOUT_MS = 45_000;
 
 /** An older result says nothing about the present. */
@@ -279,11 +279,11 @@ type Question = { isUnderWay: boolean; ended: Ended | undefined };
 export function createSlowReads(): (cluster: string, clock: Clock) => SlowRead {
   const questions = new Map<string, Question>();
   return (cluster, clock) =>
-    <T>(name: string, ask: (call: Required<CallOptions>) => Promise<T>) => {
+    <T>(name: string, read: (call: Required<CallOptions>) => Promise<T>) => {
       const key = `${cluster}/${name}`;
       const question = questions.get(key) ?? { isUnderWay: false, ended: undefined };
       questions.set(key, question);
-      if (!question.isUnderWay) void answer(question, ask, clock);
+      if (!question.isUnderWay) void runSlowRead(question, read, clock);
       const { ended } = question;
       return ended === undefined || cacheAge(ended.at, clock.now()) > SLOW_READ_MAX_AGE_MS
         ? undefined
@@ -291,9 +291,9 @@ export function createSlowReads(): (cluster: string, clock: Clock) => SlowRead {
     };
 }
 
-async function answer<T>(question: Question, ask: (call: Required<CallOptions>) => Promise<T>, clock: Clock) {
+async function runSlowRead<T>(question: Question, read: (call: Required<CallOptions>) => Promise<T>, clock: Clock) {
   question.isUnderWay = true;
-  const reading = await ask({ timeoutMs: SLOW_READ_TIMEOUT_MS, signal: new AbortController().signal }).then(
+  const reading = await read({ timeoutMs: SLOW_READ_TIMEOUT_MS, signal: new AbortController().signal }).then(
     (value) => ({ value, at: clock.now() }),
     (error: unknown) => ({ unknown: toFailure(error) }),
   );

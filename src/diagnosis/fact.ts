@@ -35,9 +35,9 @@ export type Reading<T> =
  * Starts a read that may take longer than a poll, without waiting for it. Returns the result of the previous read of
  * this name, or undefined until the first has ended.
  */
-export type SlowRead = <T>(name: string, ask: (call: Required<CallOptions>) => Promise<T>) => Reading<T> | undefined;
+export type SlowRead = <T>(name: string, read: (call: Required<CallOptions>) => Promise<T>) => Reading<T> | undefined;
 
-/** What a fact can use: the nodes' answers at this look, and further reads. */
+/** The input of a fact: the nodes' responses at this poll, and further reads. */
 export type FactReads = Reads & {
   readonly observation: Observation & { readonly lead: Lead };
   readonly slowly: SlowRead;

@@ -27,7 +27,7 @@ export async function withLead(reads: Reads, observation: Observation): Promise<
   const lead = findLead(observation.nodes, observation.entry);
   if (lead.by !== "others") return { ...observation, lead };
   const contact = viewOf(observation.nodes, lead.node)?.contact;
-  if (contact === "silent") return { ...observation, lead: await askThroughStandbys(reads, observation, lead) };
+  if (contact === "silent") return { ...observation, lead: await probeThroughStandbys(reads, observation, lead) };
   if (contact !== "closed" && contact !== "unreached") return { ...observation, lead };
   const check = async (view: NodeView): Promise<NodeView> => {
     if (view.contact !== "answers" || view.status.health === undefined || !lead.hearing.includes(view.name))
@@ -42,15 +42,15 @@ export async function withLead(reads: Reads, observation: Observation): Promise<
 type Named = Extract<Lead, { readonly by: "others" }>;
 
 /** A leader without free file descriptors accepts no connection, and goes on serving those of its standbys. */
-async function askThroughStandbys(reads: Reads, { nodes }: Observation, lead: Named): Promise<Lead> {
+async function probeThroughStandbys(reads: Reads, { nodes }: Observation, lead: Named): Promise<Lead> {
   const standbys = lead.naming.filter((name) => viewOf(nodes, name)?.kin === "ours");
-  const ask = async (name: string): Promise<Named["throughStandby"]> => {
+  const probe = async (name: string): Promise<Named["throughStandby"]> => {
     const standby = reads.cluster.node(name);
-    const answer = await askThrough(reads, standby);
-    return answer === undefined || (await hasNewLeader(reads, standby, viewOf(nodes, name))) ? undefined : answer;
+    const result = await probeThrough(reads, standby);
+    return result === undefined || (await hasNewLeader(reads, standby, viewOf(nodes, name))) ? undefined : result;
   };
   const [results, responsive] = await Promise.all([
-    Promise.all(standbys.map(ask)),
+    Promise.all(standbys.map(probe)),
     Promise.all(standbys.map(async (name) => await isResponsive(reads.cluster.node(name), callBudget(reads, 0.1)))),
   ]);
   const serving = standbys.filter((_name, index) => results[index] === "serves");
@@ -59,8 +59,8 @@ async function askThroughStandbys(reads: Reads, { nodes }: Observation, lead: Na
   return standbys.length === 0 || responsive.includes(true) ? lead : { by: "unknown" };
 }
 
-/** OpenBao's standbys answer most reads themselves, but forward these two. */
-async function askThrough(reads: Reads, standby: VaultNode): Promise<Named["throughStandby"]> {
+/** OpenBao's standbys respond to most reads themselves, but forward these two. */
+async function probeThrough(reads: Reads, standby: VaultNode): Promise<Named["throughStandby"]> {
   if (!(await standby.read(forwardedCall, callBudget(reads, 0.1)).catch(() => false))) return undefined;
   return await standby.read(sysHaStatus, callBudget(reads, 0.15)).then(
     () => "serves" as const,
@@ -68,7 +68,7 @@ async function askThrough(reads: Reads, standby: VaultNode): Promise<Named["thro
   );
 }
 
-/** A frozen leader can be replaced while we wait for it. The answer through a standby is then its successor's. */
+/** A frozen leader can be replaced while we wait for it. The response through a standby is then its successor's. */
 async function hasNewLeader(reads: Reads, standby: VaultNode, before: NodeView | undefined): Promise<boolean> {
   const now = await standby.leader(callBudget(reads, 0.1)).catch(() => undefined);
   const named = before?.status?.leader;

@@ -11,7 +11,7 @@ import type { Remedy } from "./problem.ts";
 import { objectToPeersJson, tally, type Seat } from "./topology.ts";
 
 /** `begun`: people have seen the instruction, and may be carrying it out. */
-type Asked = Instruction & { readonly begun: boolean };
+type InstructionQuery = Instruction & { readonly begun: boolean };
 
 /** Stopping nodes to lock an attacker out is never refused, and so never waits for a poll. */
 export function isAlwaysAllowed({ kind, outage, despite }: Instruction): boolean {
@@ -22,14 +22,17 @@ export function isAlwaysAllowed({ kind, outage, despite }: Instruction): boolean
  * Why a person must not carry out this instruction now, as text that follows "Do not stop vault-0:". What the work
  * itself does to its nodes is no reason.
  */
-export function objectToInstruction(whole: Evaluation, asked: Asked): string | undefined {
-  if (isAlwaysAllowed(asked)) return undefined;
-  const evaluation = without(whole, ({ name }) => asked.despite?.includes(name) === true);
-  return objectToNonMembers(evaluation, asked) ?? objectToKind(evaluation, asked);
+export function objectToInstruction(whole: Evaluation, query: InstructionQuery): string | undefined {
+  if (isAlwaysAllowed(query)) return undefined;
+  const evaluation = without(whole, ({ name }) => query.despite?.includes(name) === true);
+  return objectToNonMembers(evaluation, query) ?? objectToKind(evaluation, query);
 }
 
 /** Unsealing without a node concerns all. `unseal` with an outage is part of a rebuild, whose nodes are empty. */
-function objectToNonMembers(evaluation: Evaluation, { kind, nodes, outage, despite = [] }: Asked): string | undefined {
+function objectToNonMembers(
+  evaluation: Evaluation,
+  { kind, nodes, outage, despite = [] }: InstructionQuery,
+): string | undefined {
   if (kind === "stop" || kind === "wipe" || (kind === "unseal" && outage) || despite.includes(NON_MEMBER))
     return undefined;
   const named = nodes.length === 0 && kind === "unseal" ? evaluation.topology.nonMembers : nodes;
@@ -40,25 +43,25 @@ function objectToNonMembers(evaluation: Evaluation, { kind, nodes, outage, despi
     .find((why) => why !== undefined);
 }
 
-function objectToKind(evaluation: Evaluation, asked: Asked): string | undefined {
-  switch (asked.kind) {
+function objectToKind(evaluation: Evaluation, query: InstructionQuery): string | undefined {
+  switch (query.kind) {
     case "stop":
-      return objectToStop(evaluation, asked);
+      return objectToStop(evaluation, query);
     case "restart":
-      return objectToStart(evaluation, asked) ?? objectToStop(evaluation, asked);
+      return objectToStart(evaluation, query) ?? objectToStop(evaluation, query);
     case "wipe":
-      return objectToWipe(evaluation, asked);
+      return objectToWipe(evaluation, query);
     case "unseal":
-      return objectToUnseal(evaluation, asked);
+      return objectToUnseal(evaluation, query);
     case "peers.json":
-      return objectToRecovery(evaluation, asked);
+      return objectToRecovery(evaluation, query);
     default:
-      return exhaustive(asked.kind);
+      return exhaustive(query.kind);
   }
 }
 
 /** A rebuild initialises an empty node, and then unseals it. */
-function objectToUnseal(evaluation: Evaluation, { nodes, outage }: Asked): string | undefined {
+function objectToUnseal(evaluation: Evaluation, { nodes, outage }: InstructionQuery): string | undefined {
   const relevant = without(evaluation, ({ traits }) => outage && traits?.expectedDuring === "rebuild");
   return describeWorst(forbidding(relevant, "unseal", nodes));
 }
@@ -72,14 +75,14 @@ function describeWorst([worst]: readonly Objection[]): string | undefined {
 }
 
 /** With auto-unseal, a start unseals. */
-function objectToStart(evaluation: Evaluation, { nodes }: Asked): string | undefined {
+function objectToStart(evaluation: Evaluation, { nodes }: InstructionQuery): string | undefined {
   if (evaluation.nodes.some(({ status }) => status?.seal?.type === "shamir" && !status.seal.recoverySeal))
     return undefined;
   return describeWorst(forbidding(evaluation, "unseal", nodes).filter(({ name }) => name === ON_PURPOSE));
 }
 
 /** A node that is down already costs nothing more, and the rest of the instruction brings it back. */
-function objectToStop(evaluation: Evaluation, { nodes, outage }: Asked): string | undefined {
+function objectToStop(evaluation: Evaluation, { nodes, outage }: InstructionQuery): string | undefined {
   const named = nodes.length === 0 && outage ? evaluation.nodes.map(({ name }) => name) : nodes;
   const running = named.filter((name) => !isDown(evaluation, name));
   if (named.length > 0 && running.length === 0) return undefined;
@@ -142,10 +145,10 @@ function unplaced({ nodes, topology: { seats } }: Evaluation, names: readonly st
 }
 
 /** The data of a stopped node counts too: it may go only while the others serve without it. */
-function objectToWipe(evaluation: Evaluation, asked: Asked): string | undefined {
+function objectToWipe(evaluation: Evaluation, query: InstructionQuery): string | undefined {
   const { cluster, lead, nodes: views } = evaluation;
-  const named = asked.nodes.length === 0 ? views.map(({ name }) => name) : asked.nodes;
-  if (asked.outage) {
+  const named = query.nodes.length === 0 ? views.map(({ name }) => name) : query.nodes;
+  if (query.outage) {
     const open = views.find((view) => named.includes(view.name) && isUnsealed(view.status?.state));
     if (open !== undefined) return `${open.name} is still running and unsealed.`;
     // The rebuild that follows must be able to start and unseal them.
@@ -158,14 +161,14 @@ function objectToWipe(evaluation: Evaluation, asked: Asked): string | undefined 
     return `${cluster} has no known leader, so this data may be needed. Bring the other nodes back first.`;
   if (nodes.includes(lead.node)) return `${lead.node} is the active node.`;
   // While the node stops, starts and joins, it has problems of its own.
-  const problems = forbidding(asked.begun ? apartFrom(evaluation, nodes) : evaluation, "remove", nodes);
+  const problems = forbidding(query.begun ? apartFrom(evaluation, nodes) : evaluation, "remove", nodes);
   const members = nodes.filter((name) => evaluation.topology.seats.some((seat) => seat.name === name));
   const loss = members.length === 0 ? undefined : objectToLoss(evaluation, members);
   const known = nodes.filter((name) => !hasLeft(evaluation, name));
   return (
     describeWorst(problems) ??
     loss ??
-    (known.length === 0 ? undefined : objectToStop(evaluation, { ...asked, nodes: known }))
+    (known.length === 0 ? undefined : objectToStop(evaluation, { ...query, nodes: known }))
   );
 }
 
@@ -185,7 +188,7 @@ function without(evaluation: Evaluation, isIgnored: (problem: FoundProblem) => b
 }
 
 /** The survivors stop, come back sealed and elect a leader as part of the work. From then on only the others matter. */
-function objectToRecovery(evaluation: Evaluation, { nodes: survivors, begun }: Asked): string | undefined {
+function objectToRecovery(evaluation: Evaluation, { nodes: survivors, begun }: InstructionQuery): string | undefined {
   const { topology, lead } = evaluation;
   const others = topology.seats.filter(({ name, voter }) => voter && !survivors.includes(name));
   const back = others.find(({ state }) => state === "sealed" || state === "unsealed");

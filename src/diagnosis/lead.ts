@@ -1,15 +1,15 @@
 import type { Timestamp } from "../lib/clock.ts";
-import { leaderNamed, leadsSince, rankLeaders, type LeadAnswers } from "../lib/leadership.ts";
+import { leaderNamed, leadsSince, rankLeaders, type LeaderResponses } from "../lib/leadership.ts";
 import type { Observation, NodeView } from "./observation.ts";
 
 /**
  * Who leads a cluster, and how we know. Seeing no leader does not mean that there is none.
  * - `itself`: the node says so. If two do, the one that became active later wins, because a leader that was cut off
  *   keeps saying so until it notices.
- * - `others`: the node does not answer us, but other nodes name it. If any is `hearing` its heartbeat, which only
+ * - `others`: the node does not respond to us, but other nodes name it. If any is `hearing` its heartbeat, which only
  *   HashiCorp's standbys report, it leads. Otherwise it may still be taking over.
- * - `nobody`: enough nodes answer, and none leads or names a node that could be leading.
- * - `unknown`: too few nodes answer.
+ * - `nobody`: enough nodes respond, and none leads or names a node that could be leading.
+ * - `unknown`: too few nodes respond.
  */
 export type Lead =
   | {
@@ -39,7 +39,7 @@ const MAX_HEARTBEAT_AGE_MS = 10_000;
 /** Nodes of other clusters are ignored. */
 export function findLead(nodes: readonly NodeView[], entry?: Observation["entry"]): Lead {
   const own = nodes.filter(({ kin }) => kin !== "stranger");
-  const [leader, ...others] = rankLeaders(own.map(answersOf));
+  const [leader, ...others] = rankLeaders(own.map(leaderResponsesOf));
   const rivals = others.map(({ node }) => node.name);
   if (leader !== undefined) return { by: "itself", node: leader.node.name, since: leadsSince(leader), rivals };
   const way = own.find(({ status }) => status?.leader?.forwards === true);
@@ -66,7 +66,7 @@ export function viewOf(nodes: readonly NodeView[], name: string): NodeView | und
   return nodes.find((node) => node.name === name);
 }
 
-function answersOf(node: NodeView): LeadAnswers {
+function leaderResponsesOf(node: NodeView): LeaderResponses {
   return { node, leader: node.status?.leader, health: node.status?.health, refusals: node.refusals };
 }
 
@@ -75,7 +75,7 @@ function answersOf(node: NodeView): LeadAnswers {
  */
 function findNamed(nodes: readonly NodeView[]): Lead | undefined {
   const claims = nodes.flatMap((node) => {
-    const named = leaderNamed(answersOf(node), nodes.map(answersOf));
+    const named = leaderNamed(leaderResponsesOf(node), nodes.map(leaderResponsesOf));
     return named === undefined ? [] : [{ by: node.name, named: named.name ?? named.address, hears: hearsLeader(node) }];
   });
   const hearing = claims.filter(({ hears: isHeard }) => isHeard);

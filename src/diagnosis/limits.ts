@@ -1,7 +1,7 @@
 /*
- * Where one question is asked in several places, its limits stand here side by side. A runbook is stricter than an alert:
- * it is started by someone who has noticed something, or who is about to take a node away. A test holds the rules to
- * `alert`. The limits that users can tune for a problem are in lib/alert-thresholds.ts.
+ * The thresholds of checks that are made in several places, side by side. A runbook is stricter than an alert: it is
+ * started by someone who has noticed something, or who is about to take a node down. A test holds the rules to `alert`.
+ * The limits that users can tune for a problem are in lib/alert-thresholds.ts.
  */
 
 /** Nodes report their time in whole seconds, so a smaller difference cannot be measured. */

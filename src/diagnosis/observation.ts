@@ -26,9 +26,9 @@ export type NodeStatus = {
 };
 
 /**
- * Why a node did not answer:
- * - `silent`: it accepts connections but does not answer. It is busy or hangs, and still has its data.
- * - `closed`: its machine answers, but nothing listens on the port, so the process is not running.
+ * Why a node did not respond:
+ * - `silent`: it accepts connections but does not respond. It is busy or hangs, and still has its data.
+ * - `closed`: its machine responds, but nothing listens on the port, so the process is not running.
  * - `unreached`: no connection could be made. The machine or the network may be down.
  * - `refuses-us`: a certificate, a rate limit or a proxy keeps us out. That says nothing about the cluster.
  */
@@ -117,7 +117,7 @@ export function claimOf({ health, seal }: Pick<NodeProbe, "health" | "seal">): s
   return [health?.clusterId, seal?.clusterId].find((id) => id !== undefined && id !== "");
 }
 
-/** What a node says about itself, or why it did not answer. */
+/** A node's own status, or why it did not respond. */
 export function viewNode(probe: NodeProbe, kin: Kin): NodeView {
   const { node, listener, clockSkewSeconds, refusals } = probe;
   const { name, address, raftNodeId, pod } = node;
@@ -133,7 +133,7 @@ export function viewNode(probe: NodeProbe, kin: Kin): NodeView {
 
 function statusOf(probe: NodeProbe): NodeStatus | undefined {
   const { state, health, seal, leader, refusals } = probe;
-  // While OpenBao takes over, it answers `sys/health` as a standby and lets every other request hang.
+  // While OpenBao takes over, it responds to `sys/health` as a standby and lets every other request hang.
   const hangs = ["sys/seal-status", "sys/leader"].every((path) =>
     refusals.some((refusal) => refusal.path === path && refusal.reason === "timeout"),
   );
@@ -174,10 +174,10 @@ export function maskForeignNodes(cluster: VaultCluster, probes: readonly NodePro
   });
 }
 
-function masked({ node, askedAt }: NodeProbe, failure: Failure): NodeProbe {
+function masked({ node, requestedAt }: NodeProbe, failure: Failure): NodeProbe {
   const responses = { health: undefined, seal: undefined, leader: undefined, listener: undefined };
   const measures = { healthMs: undefined, clockSkewSeconds: undefined };
-  return { node, state: "unreachable", ...responses, askedAt, ...measures, failure, refusals: [] };
+  return { node, state: "unreachable", ...responses, requestedAt, ...measures, failure, refusals: [] };
 }
 
 /** The storage type, if a node says it. */

@@ -18,7 +18,7 @@ export const NODE_STATES = [
   "unreachable",
 ] as const satisfies readonly NodeState[];
 
-/** A request that a node did not answer, and why. */
+/** A request to a node that failed, with the reason. */
 export type Refusal = Failure & {
   readonly path: "sys/health" | "sys/seal-status" | "sys/leader";
   /** What kept us out, if the node itself may be fine. */
@@ -26,7 +26,7 @@ export type Refusal = Failure & {
   readonly internalError?: string | undefined;
 };
 
-/** What one node reports without a token. An answer is undefined if its request failed. */
+/** The result of probing one node without a token. A response is undefined if its request failed. */
 export type NodeProbe = {
   readonly node: VaultNode;
   readonly state: (typeof NODE_STATES)[number];
@@ -35,15 +35,15 @@ export type NodeProbe = {
   readonly leader: SysLeader | undefined;
   /** Undefined for a node of another cluster. */
   readonly listener: ListenerProbe | undefined;
-  /** Of two concurrent scrapes, the one that ends later may have the older answer. */
-  readonly askedAt: Timestamp;
+  /** Of two concurrent scrapes, the one that ends later may have the older response. */
+  readonly requestedAt: Timestamp;
   /** How long `sys/health` took, in milliseconds. */
   readonly healthMs: number | undefined;
   /** How long `sys/leader` took, also if it failed. */
   readonly leaderMs?: number | undefined;
   /** Its clock's offset from ours, rounded towards 0, because the node reports whole seconds. */
   readonly clockSkewSeconds: number | undefined;
-  /** Why `sys/health` failed, or `wrong-cluster` if the node belongs to another cluster and its answers are ignored. */
+  /** Why `sys/health` failed, or `wrong-cluster` if the node belongs to another cluster and its responses are ignored. */
   readonly failure: Failure | undefined;
   readonly refusals: readonly Refusal[];
 };
@@ -51,14 +51,14 @@ export type NodeProbe = {
 export type ProbeOptions = Deadline & {
   readonly cluster: VaultCluster;
   readonly clock: Clock;
-} & Partial<SharedReads>; // default: each node is asked
+} & Partial<SharedReads>; // default: each node is queried
 
 /**
  * After giving up on a frozen node, later reads still have two fifths of the scrape, plus a moment to record what hung.
  */
 const SHARE = 0.55;
 
-/** Asks each node for `sys/leader` and `sys/health` once per scrape, however many callers need the answer. */
+/** Queries each node for `sys/leader` and `sys/health` once per scrape, however many callers need the response. */
 export type SharedReads = {
   readonly leaderOf: (node: VaultNode) => Promise<SysLeader>;
   readonly healthOf: (node: VaultNode) => Promise<SysHealth>;
@@ -71,28 +71,28 @@ export function createSharedReads(deadline: Deadline): SharedReads {
   };
 }
 
-function onceEach<T>(ask: (node: VaultNode) => Promise<T>): (node: VaultNode) => Promise<T> {
+function onceEach<T>(fetchFrom: (node: VaultNode) => Promise<T>): (node: VaultNode) => Promise<T> {
   const reads = new Map<VaultNode, Promise<T>>();
   return async (node) => {
-    const read = reads.get(node) ?? ask(node);
+    const read = reads.get(node) ?? fetchFrom(node);
     reads.set(node, read);
     return await read;
   };
 }
 
 /**
- * Asks all nodes in parallel for `sys/health`, `sys/seal-status`, `sys/leader` and their certificate. Needs no token,
- * and never throws.
+ * Queries all nodes in parallel for `sys/health`, `sys/seal-status`, `sys/leader` and their certificate. Needs no
+ * token, and never throws.
  */
 export async function probeNodes(options: ProbeOptions): Promise<readonly NodeProbe[]> {
-  const asking = { ...options, call: callBudget(options, SHARE) };
-  return Promise.all(options.cluster.nodes.map((node) => askNode(node, asking)));
+  const probeOptions = { ...options, call: callBudget(options, SHARE) };
+  return Promise.all(options.cluster.nodes.map((node) => probeNode(node, probeOptions)));
 }
 
-/** Asks the client address like a node, and the configured address if the nodes behind it have taken its place. */
+/** Queries the client address like a node, and the configured address if the nodes behind it have taken its place. */
 export async function probeBalancers(options: ProbeOptions): Promise<readonly NodeProbe[]> {
-  const asking = { ...options, call: callBudget(options, SHARE) };
-  return await Promise.all(balancersOf(options.cluster).map(async (node) => await askNode(node, asking)));
+  const probeOptions = { ...options, call: callBudget(options, SHARE) };
+  return await Promise.all(balancersOf(options.cluster).map(async (node) => await probeNode(node, probeOptions)));
 }
 
 export function balancersOf(cluster: VaultCluster): readonly VaultNode[] {
@@ -104,38 +104,44 @@ export function balancersOf(cluster: VaultCluster): readonly VaultNode[] {
 
 export type Question = Refusal["path"] | "listener";
 
-/** Without `only`, all questions are asked. */
-type Asking = {
+/** Without `only`, all probes are made. */
+type NodeProbeOptions = {
   readonly clock: Clock;
   readonly call: CallOptions;
   readonly only?: readonly Question[];
 } & Partial<SharedReads>;
 
 /** Sends the requests in parallel. Never throws. */
-export async function askNode(node: VaultNode, { clock, call, only, healthOf, leaderOf }: Asking): Promise<NodeProbe> {
-  const askedAt = clock.now();
-  const ask = async <T>(question: Question, read: () => Promise<T>): Promise<T | undefined> =>
+export async function probeNode(
+  node: VaultNode,
+  { clock, call, only, healthOf, leaderOf }: NodeProbeOptions,
+): Promise<NodeProbe> {
+  const requestedAt = clock.now();
+  const readIfWanted = async <T>(question: Question, read: () => Promise<T>): Promise<T | undefined> =>
     only === undefined || only.includes(question) ? await read() : undefined;
   let leaderMs: number | undefined;
   const [healthResult, sealResult, leaderResult, listenerResult] = await Promise.allSettled([
-    ask("sys/health", async () => ({ answer: await (healthOf?.(node) ?? node.health(call)), receivedAt: clock.now() })),
-    ask("sys/seal-status", async () => await node.sealStatus(call)),
-    ask("sys/leader", async () => await (leaderOf?.(node) ?? node.leader(call))).finally(
-      () => (leaderMs = clock.now() - askedAt),
+    readIfWanted("sys/health", async () => ({
+      response: await (healthOf?.(node) ?? node.health(call)),
+      receivedAt: clock.now(),
+    })),
+    readIfWanted("sys/seal-status", async () => await node.sealStatus(call)),
+    readIfWanted("sys/leader", async () => await (leaderOf?.(node) ?? node.leader(call))).finally(
+      () => (leaderMs = clock.now() - requestedAt),
     ),
-    ask("listener", async () => await node.probeListener(call)),
+    readIfWanted("listener", async () => await node.probeListener(call)),
   ]);
   const timed = valueOf(healthResult);
-  const answers = { health: timed?.answer, seal: valueOf(sealResult), leader: valueOf(leaderResult) };
+  const responses = { health: timed?.response, seal: valueOf(sealResult), leader: valueOf(leaderResult) };
   return {
     node,
-    state: nodeState(answers),
-    ...answers,
+    state: nodeState(responses),
+    ...responses,
     listener: valueOf(listenerResult),
-    askedAt,
-    healthMs: timed && timed.receivedAt - askedAt,
+    requestedAt,
+    healthMs: timed && timed.receivedAt - requestedAt,
     leaderMs,
-    clockSkewSeconds: timed && clockSkew(timed.answer.serverTimeSeconds, askedAt, timed.receivedAt),
+    clockSkewSeconds: timed && clockSkew(timed.response.serverTimeSeconds, requestedAt, timed.receivedAt),
     failure: healthResult.status === "rejected" ? toFailure(healthResult.reason) : undefined,
     refusals: [
       ...refusalOf("sys/health", healthResult),
@@ -155,7 +161,7 @@ function valueOf<T>(result: PromiseSettledResult<T>): T | undefined {
   return result.status === "fulfilled" ? result.value : undefined;
 }
 
-/** Derives the state from whichever answers arrived. */
+/** Derives the state from whichever responses arrived. */
 function nodeState({ health, seal, leader }: Pick<NodeProbe, "health" | "seal" | "leader">): NodeProbe["state"] {
   const says = seal ?? health;
   if (says === undefined) return "unreachable";

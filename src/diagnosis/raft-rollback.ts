@@ -70,7 +70,7 @@ function findFormerMemberLeading(
 
 /**
  * Needs no history and no token. Raft applies an entry only when a quorum has it, so a node that is ahead of a whole
- * quorum has another log. One that follows their leader was only asked a moment later.
+ * quorum has another log. One that follows their leader was only queried a moment later.
  */
 function findNodeAheadOfQuorum({ lead, nodes, at, facts }: Observation): Rollback | undefined {
   const leader = soleLeader({ lead, nodes });

@@ -26,7 +26,7 @@ export type AuditedRead = {
   readonly ms: number;
 };
 
-/** What a process knows of a cluster without asking its nodes. */
+/** The sources of data about a cluster other than its nodes. */
 export type Sources = {
   /** The cluster's backup destinations; absent in a process that does not list them. */
   readonly backups?: (() => readonly BackupWatch[]) | undefined;
@@ -51,13 +51,13 @@ export type Reads = Deadline &
     /** The same of the configured address, if it is not among the nodes. */
     readonly balancerProbes?: () => Promise<readonly NodeProbe[]>;
     /**
-     * The active node, found once per cluster and scrape. Throws reason `no-leader`, or `wrong-cluster` if the node that
-     * claims to be active belongs to another cluster: it must NOT get our token or answer for our cluster.
+     * The active node, found once per cluster and scrape. Throws reason `no-leader`, or `wrong-cluster` if the node
+     * that claims to be active belongs to another cluster: it must NOT get our token or respond for our cluster.
      */
     readonly active: () => Promise<VaultNode>;
     /**
-     * The active node's own metrics, for the names declared in `native`. Standbys are not asked, because a former leader
-     * keeps reporting its old values. Throws like any call.
+     * The active node's own metrics, for the names declared in `native`. Standbys are not queried, because a former
+     * leader keeps reporting its old values. Throws like any call.
      */
     readonly native: () => Promise<readonly NativeSample[]>;
     /** When the poll began whose metrics `native` returns, if that is another poll. Throws like `active`. */

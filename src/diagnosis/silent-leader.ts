@@ -5,7 +5,7 @@ import { waitingForSlowStorage } from "./storage-errors.ts";
 import { topologyOf, votersThatAre, canElect } from "./topology.ts";
 
 /**
- * A node that the others name as leader, and that accepts connections but answers nothing:
+ * A node that the others name as leader, and that accepts connections but does not respond at all:
  * - `serves`: requests through a standby are served, so only new connections to it fail.
  * - `hangs`: its heartbeats show that it leads.
  * - `takes-over`: it was elected and has not started to lead.
@@ -31,7 +31,7 @@ export function findSilentLeader(seen: Seen & Pick<Facts, "leaderless">): Silent
   return { node, does: "hangs" };
 }
 
-/** True if even `sys/health` times out, whatever else the node still answers. */
+/** True if even `sys/health` times out, whatever else the node still serves. */
 export function hangsAtHealth(nodes: Seen["nodes"], name: string): boolean {
   return (
     viewOf(nodes, name)?.refusals.some(({ path, reason }) => path === "sys/health" && reason === "timeout") === true

@@ -74,7 +74,7 @@ export type NodeStatusView = {
   readonly contact?: Silence;
   /** The state as people read it. */
   readonly word: string;
-  /** Empty if the node hides it or does not answer. */
+  /** Empty if the node hides it or does not respond. */
   readonly version: string;
   readonly detail: string;
 };

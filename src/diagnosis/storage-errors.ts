@@ -15,7 +15,7 @@ type StorageErrors = {
 const OF_STORAGE =
   /failed to (?:check|fetch)[\w ]* seal configuration|failed to connect to `|SQLSTATE|\/v1\/kv\/|Unexpected response code/u;
 
-/** The storage has answered, and the node cannot use what it got. */
+/** The storage has responded, and the node cannot use what it got. */
 const OF_KEYS = /decrypt|seal type/u;
 
 const TIMES_OUT = "it runs, and its calls that read the storage time out";
@@ -23,23 +23,23 @@ const TIMES_OUT = "it runs, and its calls that read the storage time out";
 /** An unsealed node reads its storage for `sys/leader` and `sys/seal-status`, and passes the error on without a token. */
 export function findStorageErrors(seen: Seen): StorageErrors {
   const { storage } = topologyOf(seen);
-  const asked = seen.nodes.filter(usesStorage);
-  if (storage === "raft" || asked.some((node) => "followsRaft" in node)) return { failing: [], isOutage: false };
+  const candidates = seen.nodes.filter(usesStorage);
+  if (storage === "raft" || candidates.some((node) => "followsRaft" in node)) return { failing: [], isOutage: false };
   // One node that waits may be taking over.
   const { nodes: waiting = [], isOnlySlow = false } = seen.last.storageWaits?.value ?? {};
   const hangs = waiting.length > 1 && !isOnlySlow;
-  const failing = asked.flatMap((node) => {
+  const failing = candidates.flatMap((node) => {
     const error =
       errorOf(node, storage !== undefined) ?? (hangs && waiting.includes(node.name) ? TIMES_OUT : undefined);
     return error === undefined ? [] : [{ node: node.name, error }];
   });
-  // While its storage hangs, a leader keeps its lock and answers from its cache.
+  // While its storage hangs, a leader keeps its lock and responds from its cache.
   const works = (node: NodeView): boolean =>
     (isOnlySlow || !waits(node)) &&
     failing.every((each) => each.node !== node.name) &&
     !(hangs && node.status?.state === "active");
-  const onlyTimeouts = asked.every((node) => errorOf(node, storage !== undefined) === undefined);
-  return { failing, isOutage: failing.length > 0 && !asked.some(works), onlyTimeouts };
+  const onlyTimeouts = candidates.every((node) => errorOf(node, storage !== undefined) === undefined);
+  return { failing, isOutage: failing.length > 0 && !candidates.some(works), onlyTimeouts };
 }
 
 /** The nodes that time out only because their storage is slow. */

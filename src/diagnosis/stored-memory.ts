@@ -33,7 +33,7 @@ type StoredMemoryOptions = {
 /** At most one write per cluster in this time, unless its problems have changed. */
 const STORE_EVERY_MS = 15_000;
 
-/** Delays the write, so that the scrape is answered before anything waits for the disk. */
+/** Delays the write, so that the scrape is served before anything waits for the disk. */
 const AFTER_SCRAPE_MS = 1000;
 
 /** Writes in the background: a poll never waits for the store, and works without it. */

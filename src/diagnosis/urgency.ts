@@ -38,7 +38,7 @@ const OUTAGES: ReadonlySet<string> = new Set(
 /** The first signs of trouble, which may be older than the problem that names it. */
 export type Onsets = {
   readonly outage: Timestamp | undefined;
-  /** The nodes that are sealed or do not answer. */
+  /** The nodes that are sealed or do not respond. */
   readonly away: ReadonlyMap<string, Timestamp>;
   /** Who leads and who is away, and since when that is so. A change makes every read at once. */
   readonly roles: { readonly are: string; readonly since: Timestamp };

@@ -14,14 +14,14 @@ import { FailureError } from "../lib/failure.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import { sysMetrics } from "../vault/endpoints/server.ts";
 import { tokenLookupSelf } from "../vault/endpoints/tokens.ts";
-import type { Asker, Reader } from "../vault/kept-answers.ts";
+import type { CacheRequester, Reader } from "../vault/kept-answers.ts";
 import type { VaultNode } from "../vault/node.ts";
 import type { CollectContext } from "./collector.ts";
 import { readCue, signalsOf } from "./cues.ts";
 import { nativeSamples, samplesWithin } from "./native/samples.ts";
 import { paceNode, readName, type Pacing } from "./paced-node.ts";
 
-/** What several collectors want of one cluster. Each read is made once per scrape, when the first of them asks. */
+/** The reads of one cluster that collectors share. Each is made once per scrape, on first use. */
 export type ClusterReads = Omit<CollectContext, "note">;
 
 export type ReadOptions = Deadline &
@@ -41,11 +41,11 @@ export function createReads(cluster: VaultCluster, wanted: ReadOptions): Cluster
   const { clock } = limits;
   const options = { ...limits, cluster, ...createSharedReads(limits) };
   const kept = cluster.keptAnswers?.isOn() === true ? cluster.keptAnswers : undefined;
-  const asker = { reader, clock, at: kept === undefined ? 0 : clock.now() };
+  const requester = { reader, clock, at: kept === undefined ? 0 : clock.now() };
   let hasOtherStorage = false;
   const pacing: Pacing = {
     kept,
-    asker,
+    requester,
     cueOf: async (cue) => await readCue(cue, reads, names),
     hasOtherStorage: () => hasOtherStorage,
     got: new Map(),
@@ -74,9 +74,9 @@ export function createReads(cluster: VaultCluster, wanted: ReadOptions): Cluster
       if (kept === undefined) return undefined;
       const [node] = await Promise.all([active(), reads.native().catch(() => undefined)]);
       // Passthrough reads the page at the configured address.
-      const pageOf = (name = ""): Asker | undefined => pacing.got.get(readName(name, sysMetrics))?.by;
+      const pageOf = (name = ""): CacheRequester | undefined => pacing.got.get(readName(name, sysMetrics))?.by;
       const by = pageOf(node.name) ?? pageOf(cluster.oneAddress?.entry()?.name);
-      return by === asker ? undefined : by?.at;
+      return by === requester ? undefined : by?.at;
     },
     auditedRead: once(async () => {
       const node = await active();
@@ -97,7 +97,7 @@ const SHARE = 0.4;
 
 /**
  * Throws reason `no-leader`, or `wrong-cluster` if the node that says it is active belongs to another cluster. That
- * node must NEVER be called: it would receive our token and answer for our cluster.
+ * node must NEVER be called: it would receive our token and respond for our cluster.
  */
 export async function activeNode(
   context: Pick<CollectContext, "cluster" | "probes" | "signal" | "timeoutMs"> & SharedReads,

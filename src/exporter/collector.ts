@@ -104,7 +104,7 @@ export async function orNoted<T>({ note }: Pick<CollectContext, "note">, part: P
   }
 }
 
-/** The active node and what it says without a token. An answer is undefined if that call failed. */
+/** The active node and what it says without a token. A response is undefined if that call failed. */
 type ActiveProbe = Pick<NodeProbe, "node" | "health" | "seal" | "leader">;
 
 /** Throws like `context.active`. */
@@ -117,9 +117,9 @@ export async function activeProbe({ active, probes }: Pick<CollectContext, "acti
 /** No scrape takes longer, so a larger step back in time means that the clock was set. */
 const LONGEST_MS = 120_000;
 
-/** Whether a scrape's answers are older than the known ones: concurrent scrapes may end in any order. */
-export function askedBefore(askedAt: Timestamp, known: Timestamp): boolean {
-  return askedAt < known && known - askedAt <= LONGEST_MS;
+/** Whether a scrape's responses are older than the known ones: concurrent scrapes may end in any order. */
+export function wasRequestedBefore(requestedAt: Timestamp, known: Timestamp): boolean {
+  return requestedAt < known && known - requestedAt <= LONGEST_MS;
 }
 
 /** The nodes' probes and that of a configured load balancer, which has the same series. */

@@ -27,7 +27,7 @@ export type ExporterSetup = {
 export type ScrapeTimeouts = {
   /** The deadline of a scrape if Prometheus sends none. */
   readonly defaultMs: number;
-  /** How long before Prometheus' timeout the answer is sent. */
+  /** How long before Prometheus' timeout the response is sent. */
   readonly offsetMs: number;
 };
 

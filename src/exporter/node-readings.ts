@@ -139,7 +139,7 @@ function oneIf(known: boolean | undefined): number | undefined {
   return known === undefined ? undefined : Number(known);
 }
 
-/** Undefined if the node could not be asked, or if its listener hides the version. */
+/** Undefined if the node could not be queried, or if its listener hides the version. */
 export function versionOf({ health, seal }: Pick<NodeProbe, "health" | "seal">): string | undefined {
   return [health?.version, seal?.version].find((version) => version !== undefined && version !== "");
 }

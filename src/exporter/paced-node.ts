@@ -2,18 +2,18 @@ import type { CallOptions, VaultStream } from "../vault/call.ts";
 import type { Cue, Endpoint, StreamedEndpoint } from "../vault/endpoint.ts";
 import { irrevocableLeases } from "../vault/endpoints/leases.ts";
 import { autopilotState, raftConfiguration } from "../vault/endpoints/raft.ts";
-import type { Answer, Asker, KeptAnswers } from "../vault/kept-answers.ts";
+import type { CachedResponse, CacheRequester, KeptAnswers } from "../vault/kept-answers.ts";
 import type { VaultNode } from "../vault/node.ts";
 
 export type Pacing = {
   /** Without a cache, reads are shared only within the poll. */
   readonly kept: KeptAnswers | undefined;
-  readonly asker: Asker;
+  readonly requester: CacheRequester;
   readonly cueOf: (cue: Cue) => Promise<string | undefined>;
   /** False until the nodes have named their storage. */
   readonly hasOtherStorage: () => boolean;
-  /** Filled with the shared answers that this look got, by `readName`. */
-  readonly got: Map<string, Answer<unknown>>;
+  /** Filled with the shared responses that this poll got, by `readName`. */
+  readonly got: Map<string, CachedResponse<unknown>>;
 };
 
 export function readName(node: string, { path }: Pick<StreamedEndpoint, "path">): string {
@@ -24,7 +24,7 @@ export function readName(node: string, { path }: Pick<StreamedEndpoint, "path">)
  * A node for one poll. Each read is made once, however many collectors want it, within the first one's time limit. A
  * read that declares a read interval may get the response of an earlier poll.
  */
-export function paceNode(node: VaultNode, { kept, asker, cueOf, hasOtherStorage, got }: Pacing): VaultNode {
+export function paceNode(node: VaultNode, { kept, requester, cueOf, hasOtherStorage, got }: Pacing): VaultNode {
   const reads = new Map<string, Map<unknown, Promise<unknown>>>();
   const paced = async <T>({ pace, ...request }: StreamedEndpoint, read: () => Promise<T>, call: CallOptions = {}) => {
     if (kept === undefined || pace === undefined) return await read();
@@ -36,17 +36,17 @@ export function paceNode(node: VaultNode, { kept, asker, cueOf, hasOtherStorage,
       intervals: pace.intervals,
       intervalsIfAbsent: hasOtherStorage() ? pace.intervalsWithoutRaft : undefined,
     };
-    const answer = await kept.get({ ...lasting, key, path: request.path, what, cue, call, read }, asker);
-    got.set(what, answer);
-    return answer.value;
+    const response = await kept.get({ ...lasting, key, path: request.path, what, cue, call, read }, requester);
+    got.set(what, response);
+    return response.value;
   };
-  const once = async <T>({ answer: form, ...request }: Endpoint<T>, read: () => Promise<T>, call?: CallOptions) => {
-    // Two endpoints may have the same path and parse the answer differently.
+  const once = async <T>({ response: form, ...request }: Endpoint<T>, read: () => Promise<T>, call?: CallOptions) => {
+    // Two endpoints may have the same path and parse the response differently.
     const key = JSON.stringify(request);
-    const answers = reads.get(key) ?? new Map<unknown, Promise<unknown>>();
-    const answer = answers.get(form) ?? paced(request, read, call);
-    reads.set(key, answers.set(form, answer));
-    return (await answer) as T;
+    const responses = reads.get(key) ?? new Map<unknown, Promise<unknown>>();
+    const response = responses.get(form) ?? paced(request, read, call);
+    reads.set(key, responses.set(form, response));
+    return (await response) as T;
   };
   return {
     ...node,

@@ -5,7 +5,7 @@ import { redact } from "../lib/secret.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import { DEFAULT_MODULE, type ExporterSetup, type ScrapeModule } from "./modules.ts";
 
-/** With `debug` the answer lists every call, for people instead of Prometheus. */
+/** With `debug` the response lists every call, for people instead of Prometheus. */
 export type ProbeRequest = {
   readonly target: ProbeTarget;
   readonly moduleName: string;
@@ -20,22 +20,25 @@ const PARAMETERS = ["target", "module", "debug"];
 
 /** Reads the query of `/probe`. Anything that is not configured is refused here, before any node is called. */
 export function readProbeRequest(query: Readonly<Record<string, unknown>>, setup: ExporterSetup): ProbeReading {
-  const { target: asked, module: moduleName = DEFAULT_MODULE, debug = "false" } = query;
+  const { target: targetName, module: moduleName = DEFAULT_MODULE, debug = "false" } = query;
   const unknown = Object.keys(query).find((name) => !PARAMETERS.includes(name));
   if (unknown !== undefined)
     return refuse(`there is no parameter "${shown(unknown)}"${suggestion(shown(unknown), PARAMETERS)}`);
-  if (typeof asked !== "string" || asked === "")
+  if (typeof targetName !== "string" || targetName === "")
     return refuse("the query needs one target, the name of a cluster or of a node: /probe?target=NAME");
   if (typeof moduleName !== "string") return refuse("the query has several modules; name one");
   if (debug !== "true" && debug !== "false") return refuse("debug must be true or false");
-  return findRequest({ asked, moduleName, debug: debug === "true" }, setup);
+  return findRequest({ targetName, moduleName, debug: debug === "true" }, setup);
 }
 
-type Asked = { readonly asked: string; readonly moduleName: string; readonly debug: boolean };
+type ProbeQuery = { readonly targetName: string; readonly moduleName: string; readonly debug: boolean };
 
-function findRequest({ asked, moduleName, debug }: Asked, { clusters, modules }: ExporterSetup): ProbeReading {
-  const found = findTarget(clusters, asked);
-  if (!found.ok) return refuse(`"${shown(asked)}": ${found.why}`);
+function findRequest(
+  { targetName, moduleName, debug }: ProbeQuery,
+  { clusters, modules }: ExporterSetup,
+): ProbeReading {
+  const found = findTarget(clusters, targetName);
+  if (!found.ok) return refuse(`"${shown(targetName)}": ${found.why}`);
   const module = modules.get(moduleName);
   if (module === undefined)
     return refuse(`no module is called "${shown(moduleName)}"${suggestion(shown(moduleName), [...modules.keys()])}`);
@@ -70,25 +73,25 @@ type TargetFinding = { readonly ok: true; readonly target: ProbeTarget } | { rea
  * Finds a target ONLY by its configured name: an address taken from the query would receive our token. A cluster's name
  * wins over `cluster/node`, and that over a node's name alone, which must be unique.
  */
-function findTarget(clusters: readonly VaultCluster[], asked: string): TargetFinding {
-  const named = clusters.find(({ name }) => name === asked);
-  if (named !== undefined) return { ok: true, target: { name: asked, clusters: [named] } };
+function findTarget(clusters: readonly VaultCluster[], targetName: string): TargetFinding {
+  const named = clusters.find(({ name }) => name === targetName);
+  if (named !== undefined) return { ok: true, target: { name: targetName, clusters: [named] } };
   const nodes = clusters.flatMap((cluster) =>
     [...cluster.nodes, ...balancersOf(cluster)].map(({ name }) => nodeTarget(cluster, name)),
   );
-  const found = nodes.filter(({ name, node }) => name === asked || node === asked);
-  const [target] = found.filter(({ name }) => name === asked).concat(found);
+  const found = nodes.filter(({ name, node }) => name === targetName || node === targetName);
+  const [target] = found.filter(({ name }) => name === targetName).concat(found);
   if (target === undefined) {
     const known = [...clusters.map(({ name }) => name), ...nodes.map(({ name }) => name)];
-    return { ok: false, why: `no cluster or node has this name${suggestion(shown(asked), known)}` };
+    return { ok: false, why: `no cluster or node has this name${suggestion(shown(targetName), known)}` };
   }
-  if (target.name === asked || found.length === 1) return { ok: true, target };
+  if (target.name === targetName || found.length === 1) return { ok: true, target };
   return { ok: false, why: `several nodes have this name; write one of ${found.map(({ name }) => name).join(", ")}` };
 }
 
-/** Shortens and redacts text from a query, because the answer quotes it. */
-function shown(asked: string): string {
-  const safe = redact(asked);
+/** Shortens and redacts text from a query, because the response quotes it. */
+function shown(text: string): string {
+  const safe = redact(text);
   return safe.length > 60 ? `${safe.slice(0, 60)}…` : safe;
 }
 

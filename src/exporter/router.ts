@@ -65,31 +65,35 @@ export function createMetricsRouter(options: MetricsRouterOptions): Router {
   router.get("/metrics", (request, response) => {
     const { clusters, modules } = scraper.setup();
     const module = modules.get(DEFAULT_MODULE) ?? { collectors: [] };
-    const asked = { target: { name: ALL, clusters }, moduleName: DEFAULT_MODULE, module, debug: false };
-    return answer(scraper, asked, { request, response });
+    const probeRequest = { target: { name: ALL, clusters }, moduleName: DEFAULT_MODULE, module, debug: false };
+    return handleScrape(scraper, probeRequest, { request, response });
   });
   router.get("/probe", (request, response) => {
     const reading = readProbeRequest(request.query, scraper.setup());
-    if (reading.ok) return answer(scraper, reading.request, { request, response });
+    if (reading.ok) return handleScrape(scraper, reading.request, { request, response });
     return sendText(response, 400, `${reading.error}\n`);
   });
   return router;
 }
 
-async function answer(scraper: Scraper, asked: ProbeRequest, { request, response }: Exchange): Promise<void> {
-  const release = scraper.limiter.acquire(`${asked.target.name} ${asked.moduleName}`);
+async function handleScrape(
+  scraper: Scraper,
+  probeRequest: ProbeRequest,
+  { request, response }: Exchange,
+): Promise<void> {
+  const release = scraper.limiter.acquire(`${probeRequest.target.name} ${probeRequest.moduleName}`);
   if (release === undefined) {
     response.set("Retry-After", "1");
     sendText(response, 503, "cannot scrape now: too many scrapes of this target are running; scrape less often\n");
     return;
   }
   const { timeouts } = scraper.setup();
-  const defaultMs = asked.module.timeoutMs ?? timeouts.defaultMs;
+  const defaultMs = probeRequest.module.timeoutMs ?? timeouts.defaultMs;
   const timeoutMs = scrapeTimeoutMs(request.get("X-Prometheus-Scrape-Timeout-Seconds"), { ...timeouts, defaultMs });
   // A client that never reads its page would keep its slot forever.
   const cancelTimer = scraper.timers.after(timeoutMs + READING_MS, () => request.socket.destroy());
   try {
-    await (asked.debug ? sendDebug : sendMetrics)(scraper, asked, { request, response }, timeoutMs);
+    await (probeRequest.debug ? sendDebug : sendMetrics)(scraper, probeRequest, { request, response }, timeoutMs);
   } catch (error) {
     scraper.logger.error("page of metrics could not be written", { cause: toFailure(error).message });
     if (response.headersSent) response.destroy();
@@ -110,20 +114,20 @@ export function scrapeTimeoutMs(header: string | undefined, { defaultMs, offsetM
 
 async function sendMetrics(
   scraper: Scraper,
-  asked: ProbeRequest,
+  probeRequest: ProbeRequest,
   exchange: Exchange,
   timeoutMs: number,
 ): Promise<void> {
   const { request, response } = exchange;
-  const { mode = "off" } = asked.module.passthrough ?? {};
+  const { mode = "off" } = probeRequest.module.passthrough ?? {};
   // Vault's names are not valid OpenMetrics, so a page with passthrough is in the text format for every client.
   const format = mode === "off" ? chooseFormat(request.get("Accept")) : "text";
   if (request.method === "HEAD") return await sendExposition(exchange, format, []);
 
-  const { native, nativeFamilies, scraped } = scrape(asked, deadlineOf(scraper, response, timeoutMs), scraper);
+  const { native, nativeFamilies, scraped } = scrape(probeRequest, deadlineOf(scraper, response, timeoutMs), scraper);
   const ours = scraped.then(async (found) => {
     // The process' own metrics belong on `/metrics`, not on the page of every target.
-    const self = asked.target.name === ALL ? await scraper.self.families() : [];
+    const self = probeRequest.target.name === ALL ? await scraper.self.families() : [];
     return (await expose(found?.families ?? [], format)) + (await expose(self, format));
   });
   if (native === undefined) {
@@ -136,8 +140,13 @@ async function sendMetrics(
   await sendExposition(exchange, format, [native, ours, async () => await expose(nativeFamilies(), format)]);
 }
 
-async function sendDebug(scraper: Scraper, asked: ProbeRequest, exchange: Exchange, timeoutMs: number): Promise<void> {
-  const withoutNative = { ...asked, module: { ...asked.module, passthrough: undefined } };
+async function sendDebug(
+  scraper: Scraper,
+  probeRequest: ProbeRequest,
+  exchange: Exchange,
+  timeoutMs: number,
+): Promise<void> {
+  const withoutNative = { ...probeRequest, module: { ...probeRequest.module, passthrough: undefined } };
   const found = await scrape(withoutNative, deadlineOf(scraper, exchange.response, timeoutMs), scraper).scraped;
   if (found === undefined) return;
   sendText(exchange.response, 200, `${debugText(found.record)}\nMetrics:\n${await expose(found.families)}`);

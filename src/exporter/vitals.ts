@@ -109,7 +109,7 @@ function follow(rule: Rule, { outcome, at }: Pick<Kept, "outcome" | "at">, befor
   return { at, outcome, points, value, why: undefined };
 }
 
-/** Our own reads count as requests, so the same count is a shared answer, with no new mean in it. */
+/** Our own reads count as requests, so the same count is a shared response, with no new mean in it. */
 function hasSameCount(now: Outcome, before: Outcome | undefined): boolean {
   const [later, earlier] = [now, before].map((outcome) => samplesOf(outcome, "sealwatch_requests_total")[0]?.value);
   return later !== undefined && later === earlier;

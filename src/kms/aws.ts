@@ -24,7 +24,7 @@ type Session = {
   readonly sending: { readonly abortSignal: AbortSignal };
 };
 
-/** What is asked of the service, and the rights that it takes. */
+/** An operation of the KMS, and the permissions that it needs. */
 type Task = { readonly verb: string; readonly rights: string };
 
 const DESCRIBE: Task = { verb: "read the state of", rights: "kms:DescribeKey" };
@@ -44,7 +44,11 @@ export function createAwsKey(options: AwsKeyOptions): Key {
     return { requestHandler: { ...agents, connectionTimeout: CONNECT_MS } };
   };
   const logIn = createS3Login(options, connect, (error) => new ExplainedError(...verdictOnLogin(error, options)));
-  const ask = async <T>(task: Task, abortSignal: AbortSignal, call: (session: Session) => Promise<T>): Promise<T> => {
+  const request = async <T>(
+    task: Task,
+    abortSignal: AbortSignal,
+    call: (session: Session) => Promise<T>,
+  ): Promise<T> => {
     let client: Sdk.KMSClient | undefined;
     try {
       const sdk = await import("@aws-sdk/client-kms");
@@ -63,15 +67,15 @@ export function createAwsKey(options: AwsKeyOptions): Key {
     provider: "aws",
     id: keyId,
     describe: async (signal) => {
-      const key = await ask(DESCRIBE, signal, async (session) => await readMetadata(session, keyId));
+      const key = await request(DESCRIBE, signal, async (session) => await readMetadata(session, keyId));
       const description = descriptionOf(key, region);
       if (options.rotation !== true) return description;
       return await withRotation(description, signal, async (limit) => {
-        return await ask(ROTATION, limit, async (session) => await readRotation(session, key));
+        return await request(ROTATION, limit, async (session) => await readRotation(session, key));
       });
     },
     roundTrip: async (plain, signal) =>
-      await ask(ROUND_TRIP, signal, async (session) => await encryptAndDecrypt(session, keyId, plain)),
+      await request(ROUND_TRIP, signal, async (session) => await encryptAndDecrypt(session, keyId, plain)),
   };
 }
 

@@ -1,7 +1,7 @@
 import type { KeyClient, KeyClientOptions, KeyProperties, KeyRotationPolicy } from "@azure/keyvault-keys";
 import { createEntraLogin, type EntraLoginOptions } from "../cloud/azure-login.ts";
 import { cloudFailure, findCause, ExplainedError, Refusal, type Verdict } from "../cloud/cloud-failure.ts";
-import { CLOUD_LIMITS, createTransport, type CloudAnswer, type Send } from "../cloud/cloud-transport.ts";
+import { CLOUD_LIMITS, createTransport, type CloudResponse, type Send } from "../cloud/cloud-transport.ts";
 import type { Clock, Timestamp } from "../lib/clock.ts";
 import { shellWord } from "../lib/shell-word.ts";
 import type { Key, KeyDescription } from "./key.ts";
@@ -36,7 +36,7 @@ const DESCRIBE: Task = { verb: "read the state of", rights: "the role Key Vault 
 const ROTATION: Task = { verb: "read the rotation of", rights: "the right to read the key's rotation policy" };
 const ROUND_TRIP: Task = { verb: "encrypt and decrypt with", rights: "the key permissions wrapKey and unwrapKey" };
 
-/** What the seal uses. The SDK would compute the older paddings by itself, without asking the service. */
+/** The algorithm that the seal uses. The SDK would compute the older paddings by itself, without calling the service. */
 const ALGORITHM = "RSA-OAEP-256";
 
 /** A key of Azure Key Vault or of a managed HSM. The SDK is heavy, so it is only loaded at the first read. */
@@ -44,7 +44,7 @@ export function createAzureKey(options: AzureKeyOptions, { logIn, send }: AzureW
   const { name, keyName, version } = options;
   const { origin } = new URL(options.vaultUrl);
   const id = [origin, "keys", keyName, ...(version === undefined ? [] : [version])].join("/");
-  const ask = async <T>(task: Task, signal: AbortSignal, call: (client: KeyClient) => Promise<T>): Promise<T> => {
+  const request = async <T>(task: Task, signal: AbortSignal, call: (client: KeyClient) => Promise<T>): Promise<T> => {
     try {
       const { KeyClient: Client } = await import("@azure/keyvault-keys");
       const pipeline = { httpClient: carrier(send, signal), retryOptions: { maxRetries: 0 } };
@@ -58,15 +58,15 @@ export function createAzureKey(options: AzureKeyOptions, { logIn, send }: AzureW
     provider: "azure",
     id,
     describe: async (signal) => {
-      const description = await ask(DESCRIBE, signal, async (client) => await describeKey(client, options, id));
+      const description = await request(DESCRIBE, signal, async (client) => await describeKey(client, options, id));
       if (options.rotation !== true || version !== undefined) return description;
       return await withRotation(description, signal, async (limit) => {
-        const policy = await ask(ROTATION, limit, async (client) => await client.getKeyRotationPolicy(keyName));
+        const policy = await request(ROTATION, limit, async (client) => await client.getKeyRotationPolicy(keyName));
         return { rotatesAt: nextRotation(policy, description) };
       });
     },
     roundTrip: async (plain, signal) =>
-      await ask(ROUND_TRIP, signal, async (client) => {
+      await request(ROUND_TRIP, signal, async (client) => {
         const key = client.getCryptographyClient(keyName, version === undefined ? {} : { keyVersion: version });
         const wrapped = await key.wrapKey(ALGORITHM, plain);
         return (await key.unwrapKey(ALGORITHM, wrapped.result)).result;
@@ -74,7 +74,7 @@ export function createAzureKey(options: AzureKeyOptions, { logIn, send }: AzureW
   };
 }
 
-/** The SDK begins without a token, and learns from the answer 401 for which service it needs one. */
+/** The SDK begins without a token, and learns from the 401 response for which service it needs one. */
 function carrier(send: Send, signal: AbortSignal): NonNullable<KeyClientOptions["httpClient"]> {
   return {
     sendRequest: async (request) => {
@@ -163,8 +163,8 @@ function shifted(time: Timestamp | undefined, period: string | undefined, sign: 
   );
 }
 
-/** These causes share the status 403 with a missing right; the answer has them as its inner code. */
-function errorCodeOf({ text }: CloudAnswer): string | undefined {
+/** These causes share the status 403 with a missing permission; the response has them as its inner code. */
+function errorCodeOf({ text }: CloudResponse): string | undefined {
   return /"(KeyDisabled|ForbiddenByFirewall|ForbiddenByConnection)"/u.exec(text)?.[1];
 }
 

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { cloudFailure, ExplainedError, type Refusal, type Verdict } from "../cloud/cloud-failure.ts";
-import { CLOUD_LIMITS, createTransport, type CloudAnswer } from "../cloud/cloud-transport.ts";
+import { CLOUD_LIMITS, createTransport, type CloudResponse } from "../cloud/cloud-transport.ts";
 import { createGcsLogin, type GcsLoginOptions } from "../cloud/google-login.ts";
 import { parseIsoTime } from "../lib/iso-time.ts";
 import { shellWord } from "../lib/shell-word.ts";
@@ -40,7 +40,7 @@ export function createGcpKey(options: GcpKeyOptions): Key {
   const id = version === undefined ? keyName : `${keyName}/cryptoKeyVersions/${version}`;
   const send = createTransport({ limits: LIMITS, proxies: options.proxies, errorCodeOf });
   const logIn = createGcsLogin({ ...options, section: "gcp" }, LIMITS);
-  const ask = async <T>(task: Task, signal: AbortSignal, [path, answer, question]: Call<T>): Promise<T> => {
+  const request = async <T>(task: Task, signal: AbortSignal, [path, responseSchema, question]: Call<T>): Promise<T> => {
     try {
       const { text } = await send({
         method: question === undefined ? "GET" : "POST",
@@ -49,7 +49,7 @@ export function createGcpKey(options: GcpKeyOptions): Key {
         body: question && JSON.stringify(question),
         signal,
       });
-      return answer.parse(JSON.parse(text));
+      return responseSchema.parse(JSON.parse(text));
     } catch (error) {
       const what = `${task.verb} key ${id} at ${new URL(endpoint).host}`;
       throw cloudFailure(ofLogin(error), { what, signal, explain: (refusal) => explain(refusal, task) });
@@ -60,16 +60,16 @@ export function createGcpKey(options: GcpKeyOptions): Key {
     provider: "gcp",
     id,
     describe: async (signal) => {
-      if (version !== undefined) return descriptionOf(await ask(DESCRIBE, signal, [id, Version]), keyName);
-      const { primary, nextRotationTime } = await ask(DESCRIBE, signal, [id, CryptoKey]);
+      if (version !== undefined) return descriptionOf(await request(DESCRIBE, signal, [id, Version]), keyName);
+      const { primary, nextRotationTime } = await request(DESCRIBE, signal, [id, CryptoKey]);
       if (primary === undefined)
         return { state: "unavailable", deletionAt: undefined, remarks: ["it has no primary version"] };
       return { ...descriptionOf(primary, keyName), rotatesAt: nextRotationTime };
     },
     roundTrip: async (plain, signal) => {
       const question = { plaintext: Buffer.from(plain).toString("base64") };
-      const encrypted = await ask(ROUND_TRIP, signal, [`${id}:encrypt`, Encrypted, question]);
-      const { plaintext } = await ask(ROUND_TRIP, signal, [`${keyName}:decrypt`, Decrypted, encrypted]);
+      const encrypted = await request(ROUND_TRIP, signal, [`${id}:encrypt`, Encrypted, question]);
+      const { plaintext } = await request(ROUND_TRIP, signal, [`${keyName}:decrypt`, Decrypted, encrypted]);
       return Buffer.from(plaintext, "base64");
     },
   };
@@ -113,7 +113,7 @@ function ofLogin(error: unknown): unknown {
 }
 
 /** These causes share the status 403 with a missing role. */
-function errorCodeOf({ text }: CloudAnswer): string | undefined {
+function errorCodeOf({ text }: CloudResponse): string | undefined {
   if (text.includes('"SERVICE_DISABLED"')) return "ServiceDisabled";
   return text.includes('"BILLING_DISABLED"') ? "BillingDisabled" : undefined;
 }

@@ -9,7 +9,7 @@ export type KeyState = "enabled" | "disabled" | "pending-deletion" | "unavailabl
 
 /** A time is undefined if the service has set none, or does not report it. */
 export type KeyDescription = {
-  /** `unknown`: the service answers, but does not show the key, as an HSM without a login. */
+  /** `unknown`: the service responds, but does not show the key, as an HSM without a login. */
   readonly state: KeyState | "unknown";
   /** When the service will destroy the key. */
   readonly deletionAt: Timestamp | undefined;
@@ -17,7 +17,7 @@ export type KeyDescription = {
   readonly rotatedAt?: Timestamp | undefined;
   /** When the service will rotate the key by itself. */
   readonly rotatesAt?: Timestamp | undefined;
-  /** Why the rotation is unknown although the configuration asks for it. */
+  /** Why the rotation is unknown although the configuration requests it. */
   readonly rotationFailure?: Failure | undefined;
   readonly expiresAt?: Timestamp | undefined;
   /** What the state does not say, each a clause such as `its deletion is allowed`. */

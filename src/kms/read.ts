@@ -25,10 +25,10 @@ type ReadOptions = {
   readonly timeoutMs: number;
 };
 
-/** Describes the key and, if it is enabled and the configuration asks, tries it. Never throws. */
+/** Describes the key and, if it is enabled and the configuration requests it, tries a round trip. Never throws. */
 export async function readKey(key: Key, options: ReadOptions): Promise<KeyReading> {
   try {
-    const description = await askService(`read the state of key ${key.name}`, key.describe, options);
+    const description = await callKms(`read the state of key ${key.name}`, key.describe, options);
     const { roundTrip } = key;
     if (roundTrip === undefined || description.state !== "enabled") return { description };
     return { description, roundTrip: await tryKey(key.name, roundTrip, options) };
@@ -41,8 +41,7 @@ async function tryKey(name: string, roundTrip: NonNullable<Key["roundTrip"]>, op
   const what = `encrypt and decrypt with key ${name}`;
   const plain = randomBytes(32);
   try {
-    if (plain.equals(await askService(what, async (signal) => await roundTrip(plain, signal), options)))
-      return "worked";
+    if (plain.equals(await callKms(what, async (signal) => await roundTrip(plain, signal), options))) return "worked";
     const message = `cannot ${what}: other bytes came back; check what stands between sealwatch and the KMS`;
     return { reason: "invalid-answer", retryable: false, message } as const;
   } catch (error) {
@@ -51,11 +50,7 @@ async function tryKey(name: string, roundTrip: NonNullable<Key["roundTrip"]>, op
 }
 
 /** Does not wait for a call that ignores its signal, as one does while it fetches credentials. */
-async function askService<T>(
-  what: string,
-  call: (signal: AbortSignal) => Promise<T>,
-  options: ReadOptions,
-): Promise<T> {
+async function callKms<T>(what: string, call: (signal: AbortSignal) => Promise<T>, options: ReadOptions): Promise<T> {
   const ends = new AbortController();
   try {
     return await withDeadline(call(ends.signal), options, () => {

@@ -11,7 +11,7 @@ export type KeyReport = KeyIdentity & {
   readonly deletionAt: Timestamp | undefined;
   readonly expiresAt?: Timestamp | undefined;
   readonly roundTrip: "worked" | "failed" | "not-tried";
-  /** sealwatch could not read or try all that the configuration asks for. */
+  /** sealwatch could not read or try all that the configuration requests. */
   readonly hasFailure: boolean;
   /** Whole sentences. */
   readonly says: string;

@@ -4,7 +4,7 @@ import { parseIsoTime } from "../lib/iso-time.ts";
 import type { Json } from "../lib/json.ts";
 import type { Secret } from "../lib/secret.ts";
 import { shellWord } from "../lib/shell-word.ts";
-import { parseAnswer } from "../vault/call.ts";
+import { parseResponse } from "../vault/call.ts";
 import { enveloped } from "../vault/endpoint.ts";
 import { createVaultTransport, type TransportOptions } from "../vault/transport.ts";
 import type { Key, KeyDescription } from "./key.ts";
@@ -51,16 +51,16 @@ export function createTransitKey(options: TransitKeyOptions): Key {
   const mount = options.mountPath.replaceAll(/^\/|\/$/gu, "");
   const path = `${mount}/keys/${keyName}`;
   const node = { name: new URL(address).host, address };
-  const ask = async <T>(asked: string, data: z.ZodType<T>, signal: AbortSignal, body?: Json): Promise<T> => {
+  const request = async <T>(operation: string, data: z.ZodType<T>, signal: AbortSignal, body?: Json): Promise<T> => {
     const token = await options.readToken();
     const transport = createVaultTransport({ node, tls, namespace, tokens: {} });
-    const how = body === undefined ? ({ method: "GET" } as const) : ({ method: "POST", body, asks: true } as const);
+    const how = body === undefined ? ({ method: "GET" } as const) : ({ method: "POST", body, isQuery: true } as const);
     try {
-      const response = await transport.request({ ...how, path: asked, token, signal });
-      return parseAnswer(transport, asked, enveloped(data), response);
+      const response = await transport.request({ ...how, path: operation, token, signal });
+      return parseResponse(transport, operation, enveloped(data), response);
     } catch (error) {
       if (!(error instanceof FailureError) || error.reason !== "not-found") throw error;
-      throw notFound(`${asked} on ${node.name}`, "there is no such key or mount");
+      throw notFound(`${operation} on ${node.name}`, "there is no such key or mount");
     } finally {
       await transport.close();
     }
@@ -69,11 +69,11 @@ export function createTransitKey(options: TransitKeyOptions): Key {
     name,
     provider: "transit",
     id: path,
-    describe: async (signal) => descriptionOf(await ask(path, TransitKey, signal), path, options),
+    describe: async (signal) => descriptionOf(await request(path, TransitKey, signal), path, options),
     roundTrip: async (plain, signal) => {
       const question = { plaintext: Buffer.from(plain).toString("base64") };
-      const encrypted = await ask(`${mount}/encrypt/${keyName}`, Encrypted, signal, question);
-      const { plaintext } = await ask(`${mount}/decrypt/${keyName}`, Decrypted, signal, encrypted);
+      const encrypted = await request(`${mount}/encrypt/${keyName}`, Encrypted, signal, question);
+      const { plaintext } = await request(`${mount}/decrypt/${keyName}`, Decrypted, signal, encrypted);
       return Buffer.from(plaintext, "base64");
     },
   };

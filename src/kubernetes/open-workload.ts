@@ -31,7 +31,7 @@ export function openWorkload(settings: Settings, login: KubernetesLogin): Worklo
     pod: async (name, options) => await readUnless([404], getPod(name, settings), options),
     pods: async (statefulSet, options) => await read(listPods(statefulSet, settings), options),
     events: async (name, options) => await read(listEvents(name, namespace), options),
-    // The kubelet answers 400 for a container that has not run.
+    // The kubelet returns 400 for a container that has not run.
     log: async (query, options) => await readUnless([400, 404], getLog(query, namespace), options),
     claims: async (options) => await read(listClaims(namespace), options),
     budgets: async (labels, options) => await read(listBudgets(labels, namespace), options),

@@ -24,7 +24,7 @@ export type Request<T> = {
 /** They throw `FailureError`. */
 export type Requests = {
   readonly read: <T>(request: Request<T>, options: Options) => Promise<T>;
-  /** Undefined if the API server answers with one of these statuses. */
+  /** Undefined if the API server responds with one of these statuses. */
   readonly readUnless: <T>(
     statuses: readonly number[],
     request: Request<T>,

@@ -6,7 +6,7 @@ import type { SelfHealerState } from "./workload.ts";
 /** Holds a self-healer's setting while sealwatch has stopped it. */
 const STOPPED_FROM = "sealwatch/stopped-from";
 
-const Answer = z.object({
+const SelfHealerResponse = z.object({
   metadata: z.object({ resourceVersion: z.string(), annotations: z.record(z.string(), z.string()).optional() }),
   spec: z
     .object({
@@ -20,7 +20,10 @@ const Answer = z.object({
 type Kind = {
   /** Undefined for an operator, which is switched through its Deployment's scale. */
   readonly version: string | undefined;
-  readonly read: (spec: z.infer<typeof Answer>["spec"]) => { readonly isActive: boolean; readonly setting: unknown };
+  readonly read: (spec: z.infer<typeof SelfHealerResponse>["spec"]) => {
+    readonly isActive: boolean;
+    readonly setting: unknown;
+  };
   readonly stopped: unknown;
   readonly spec: (setting: unknown) => object;
 };
@@ -64,7 +67,7 @@ export function readSelfHealer(healer: SelfHealer): Request<SelfHealerState> {
     task: `read ${plural} ${name}`,
     grant: { verb: "get", ...SELF_HEALER_RESOURCES[kind], namespace, name },
     send: async (client, configuration) => {
-      const answer: unknown = await (version === undefined
+      const response: unknown = await (version === undefined
         ? new client.AppsV1Api(configuration).readNamespacedDeploymentScale({ namespace, name })
         : new client.CustomObjectsApi(configuration).getNamespacedCustomObject({
             group,
@@ -73,7 +76,7 @@ export function readSelfHealer(healer: SelfHealer): Request<SelfHealerState> {
             namespace,
             name,
           }));
-      const { metadata, spec } = Answer.parse(answer);
+      const { metadata, spec } = SelfHealerResponse.parse(response);
       const { isActive, setting } = read(spec);
       const kept = version === undefined ? OPERATOR_REPLICAS : metadata.annotations?.[STOPPED_FROM];
       return {

@@ -28,7 +28,7 @@ export type Workload = {
   readonly host: (name: string, options: Options) => Promise<Host | undefined>;
   /** `get` of the healer's resource. */
   readonly selfHealer: (healer: SelfHealer, options: Options) => Promise<SelfHealerState>;
-  /** Asks the API server whether sealwatch has this permission. Everyone who is logged in may ask. */
+  /** Checks with the API server whether sealwatch has this permission. Any authenticated client may do so. */
   readonly may: (grant: Grant, options: Options) => Promise<boolean>;
   /** ONLY for an approved call. After `refused` and `denied` the API server has changed nothing. */
   readonly change: (change: Change, options: Options) => Promise<void>;

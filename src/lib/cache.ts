@@ -4,25 +4,25 @@ type Keeping = {
   readonly clock: Clock;
   /** Counted from the beginning of the read. */
   readonly forMs: number;
-  /** Spares a struggling server: a failure is repeated as long as an answer would be. */
+  /** Spares a struggling server: a failure is cached as long as a result would be. */
   readonly keepsFailure?: boolean;
 };
 
-/** Caches an answer. Concurrent callers share one read; after a failure the next caller reads again. */
+/** Caches a result. Concurrent callers share one read; after a failure the next caller reads again. */
 export function cachedRead<T>(read: () => Promise<T>, { clock, forMs, keepsFailure }: Keeping): () => Promise<T> {
-  let held: { readonly at: Timestamp; readonly answer: Promise<T> } | undefined;
+  let held: { readonly at: Timestamp; readonly response: Promise<T> } | undefined;
   return async () => {
     const now = clock.now();
-    if (held === undefined || cacheAge(held.at, now) >= forMs) held = { at: now, answer: read() };
+    if (held === undefined || cacheAge(held.at, now) >= forMs) held = { at: now, response: read() };
     const mine = held;
-    return await mine.answer.catch((error: unknown) => {
+    return await mine.response.catch((error: unknown) => {
       if (held === mine && keepsFailure !== true) held = undefined;
       throw error;
     });
   };
 }
 
-/** Caches the first successful answer for good. */
+/** Caches the first successful result forever. */
 export function onceItWorks<T>(read: () => Promise<T>): () => Promise<T> {
   return cachedRead(read, { clock: { now: () => 0 }, forMs: Infinity });
 }

@@ -3,7 +3,7 @@ import type { Failure } from "./failure.ts";
 /** The cluster id that a node reports. A sealed node reports none, and a listener may hide it. */
 export type ClusterClaim = string | undefined;
 
-/** What is known of a cluster's id before its nodes are asked: `isPinned` says that it stands in the configuration. */
+/** What is known of a cluster's id before its nodes are queried: `isPinned` says that it stands in the configuration. */
 export type KnownId = { readonly clusterId: string; readonly isPinned?: boolean };
 
 /**
@@ -68,7 +68,7 @@ export function disputeFailure(cluster: string, nodes: readonly Claiming[]): Fai
   return { reason: "wrong-cluster", retryable: false, message };
 }
 
-/** An unreadable store counts as "nothing remembered", so that the nodes' own answers can still be shown. */
+/** An unreadable store counts as "nothing remembered", so that the nodes' own responses can still be shown. */
 function knownId(known: () => KnownId | undefined): KnownId | undefined {
   try {
     return known();

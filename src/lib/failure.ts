@@ -105,7 +105,7 @@ export function nestedErrorCode(error: unknown): string | undefined {
   return errorCode(error) ?? (cause === undefined ? undefined : nestedErrorCode(cause));
 }
 
-/** The status code of the answer that caused this error; undefined if there was no answer. */
+/** The status code of the response that caused this error; undefined if there was no response. */
 export function statusCodeOf(error: unknown): number | undefined {
   const cause: unknown = error instanceof Error ? error.cause : undefined;
   if (typeof cause !== "object" || cause === null || !("statusCode" in cause)) return undefined;

@@ -17,7 +17,7 @@ export function canonicalJson(value: Json): string {
   return JSON.stringify(value);
 }
 
-/** A limit in bytes does not bound the heap: `{},` takes twenty times its length. No real answer is near these. */
+/** A limit in bytes does not bound the heap: `{},` takes twenty times its length. No real response is near these. */
 const MOST = { containers: 500_000, values: 3_000_000, keysOfOneObject: 100_000 };
 
 /** Too short to do harm. It covers the longest audit record that is read, which a client must not be able to hide. */

@@ -2,8 +2,8 @@
 export const KEY_PROVIDERS = ["aws", "gcp", "azure", "transit", "pkcs11"] as const;
 
 /**
- * What asking a key service for a key can end in, the worst first. What the service says about the key comes before
- * what kept sealwatch from asking, which may not concern the nodes.
+ * The possible results of querying a KMS for a key, the worst first. The key's own states come before failures of
+ * sealwatch's query, which may not affect the nodes.
  */
 export const KEY_CONDITIONS = [
   "pending-deletion",

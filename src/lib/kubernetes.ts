@@ -43,7 +43,7 @@ export async function openKubernetes(login: KubernetesLogin, setting: string) {
   return { client, config, until };
 }
 
-/** Room for a thousand pods. The client would read an answer of any size. */
+/** Room for a thousand pods. The client would read a response of any size. */
 const LIMITS = { bytes: 32 * 1024 * 1024, values: 1_000_000 };
 
 class TooLarge extends Error {}
@@ -97,7 +97,7 @@ export type KubernetesCall = {
   readonly needs: string;
 };
 
-/** The message never contains text from the server's answer. */
+/** The message never contains text from the server's response. */
 export function kubernetesFailure({ task, needs }: KubernetesCall, error: unknown): FailureError {
   const { reason, why, advice } = explain(error, needs);
   return new FailureError(

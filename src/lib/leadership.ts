@@ -2,8 +2,8 @@ import { apiBaseOf } from "./address.ts";
 import type { Timestamp } from "./clock.ts";
 import type { FailureReason } from "./failure.ts";
 
-/** What a node says about leadership in `sys/leader` and `sys/health`; undefined where it did not answer. */
-export type LeadAnswers = {
+/** A node's responses to `sys/leader` and `sys/health`; undefined where it did not respond. */
+export type LeaderResponses = {
   readonly node: { readonly name: string; readonly address: string };
   readonly leader:
     | {
@@ -22,7 +22,7 @@ export type LeadAnswers = {
  * fallback. It does not count when `sys/leader` timed out: an OpenBao that hangs in a step-down keeps calling itself
  * active in `sys/health`.
  */
-export function claimsLead({ leader, health, refusals }: LeadAnswers): boolean {
+export function claimsLead({ leader, health, refusals }: LeaderResponses): boolean {
   const hangs = refusals.some(
     ({ path, reason }) => path === "sys/leader" && (reason === "timeout" || reason === "aborted"),
   );
@@ -30,7 +30,7 @@ export function claimsLead({ leader, health, refusals }: LeadAnswers): boolean {
 }
 
 /** Since when a node leads, by its own clock; undefined when it does not report it. */
-export function leadsSince({ leader }: Pick<LeadAnswers, "leader">): Timestamp | undefined {
+export function leadsSince({ leader }: Pick<LeaderResponses, "leader">): Timestamp | undefined {
   // oxlint-disable-next-line no-restricted-globals -- reads a text, and no clock
   return leader?.activeTime === undefined ? undefined : Date.parse(leader.activeTime);
 }
@@ -39,23 +39,26 @@ export function leadsSince({ leader }: Pick<LeadAnswers, "leader">): Timestamp |
  * The nodes that call themselves active, the most recent first. That one is the real leader: a former leader that was
  * cut off keeps its claim until it notices.
  */
-export function rankLeaders<T extends LeadAnswers>(answers: readonly T[]): readonly T[] {
-  return answers.filter(claimsLead).toSorted((left, right) => (leadsSince(right) ?? 0) - (leadsSince(left) ?? 0));
+export function rankLeaders<T extends LeaderResponses>(responses: readonly T[]): readonly T[] {
+  return responses.filter(claimsLead).toSorted((left, right) => (leadsSince(right) ?? 0) - (leadsSince(left) ?? 0));
 }
 
 /** The leaders, or else the only configured address if it forwards to one. */
-export function waysToLeader<T extends LeadAnswers>(answers: readonly T[]): readonly T[] {
-  return [...rankLeaders(answers), ...answers.filter(({ leader }) => leader?.forwards === true)];
+export function waysToLeader<T extends LeaderResponses>(responses: readonly T[]): readonly T[] {
+  return [...rankLeaders(responses), ...responses.filter(({ leader }) => leader?.forwards === true)];
 }
 
 /** The leader that one node names. `name` is undefined when no configured node has that address. */
 export type LeaderNamed = { readonly name: string | undefined; readonly address: string };
 
 /**
- * The leader that a node names; undefined when it names none. The answer may be stale: a standby keeps naming a dead
- * leader for minutes. It is only shown to people. NEVER send a token to an address that came from an answer.
+ * The leader that a node names; undefined when it names none. The response may be stale: a standby keeps naming a dead
+ * leader for minutes. It is only shown to people. NEVER send a token to an address that came from a response.
  */
-export function leaderNamed({ leader, node }: LeadAnswers, all: readonly LeadAnswers[]): LeaderNamed | undefined {
+export function leaderNamed(
+  { leader, node }: LeaderResponses,
+  all: readonly LeaderResponses[],
+): LeaderNamed | undefined {
   if (leader === undefined) return undefined;
   if (leader.isSelf) return { name: node.name, address: leader.leaderAddress };
   if (leader.leaderAddress === "") return undefined;
@@ -64,6 +67,6 @@ export function leaderNamed({ leader, node }: LeadAnswers, all: readonly LeadAns
 }
 
 /** A leader may announce another address than the configured one, on Kubernetes that of its pod. */
-function addressesOf({ node, leader }: LeadAnswers): readonly string[] {
+function addressesOf({ node, leader }: LeaderResponses): readonly string[] {
   return [node.address, ...(leader?.isSelf === true ? [leader.leaderAddress] : [])].map(apiBaseOf);
 }

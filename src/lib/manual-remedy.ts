@@ -15,7 +15,7 @@ export type Instruction = {
 /** As `despite` of a stop with an outage: nothing withdraws it. */
 export const ALL_PROBLEMS = "all";
 
-/** The check by which a run asks the diagnosis about an instruction. */
+/** The check by which a run queries the diagnosis about an instruction. */
 export const REMEDY_CHECK = "cluster.remedy";
 
 /** "Do not stop vault-0" */

@@ -3,8 +3,8 @@ import type { Json } from "./json.ts";
 /** `{name}` or `{answer.data.field}`. Vault's own templates, `{{name}}`, are none. */
 const PLACEHOLDER = /(?<!\{)\{([A-Za-z][\w.-]*)\}/gu;
 
-/** Begins the placeholders that name a field of Vault's answer. */
-export const ANSWER = "answer.";
+/** Begins the placeholders that name a field of Vault's response. */
+export const RESPONSE_PREFIX = "answer.";
 
 export function placeholdersIn(text: string): readonly string[] {
   return [...text.matchAll(PLACEHOLDER)].map(([, name = ""]) => name);

@@ -10,7 +10,7 @@ export type LockHold = { readonly name: string; readonly epoch: number };
 
 /**
  * Lets one replica at a time do a job. Each store implements it. The methods throw `FailureError` when the store does
- * not answer; it is then unknown who holds the lock.
+ * not respond; it is then unknown who holds the lock.
  */
 export type TimedLock = {
   /** Takes the lock if it is free or has expired; undefined while another replica holds it. */
@@ -57,7 +57,7 @@ export async function holdLock({
 
   const renew = async (): Promise<void> => {
     const time = now();
-    // While the store does not answer, the lock stays ours until it expires.
+    // While the store does not respond, the lock stays ours until it expires.
     const held = await lock.renew(hold, time).catch(() => time.at - renewedAt < ttlMs && "unknown");
     if (held === true) renewedAt = time.at;
     if (held === false) lost.abort();

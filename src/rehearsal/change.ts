@@ -4,7 +4,7 @@ import { REPLICATION_ROLES } from "../sandbox/vault/replication.ts";
 import { MADE_ROOT_TOKEN, ROOT_TOKEN_STEPS } from "../sandbox/vault/root-token.ts";
 import { BACKEND_STATES, DATABASE_FAULTS, PKI_STATES, SLOWNESSES } from "../sandbox/vault/state.ts";
 import { accessorOf } from "../sandbox/vault/token-access.ts";
-import { Answer } from "./answer.ts";
+import { ScriptedResponse } from "./scripted-response.ts";
 import { KubernetesChange } from "./kubernetes-setting.ts";
 
 const Nodes = z
@@ -159,7 +159,7 @@ export const Change = z
       .optional()
       .describe("What makes requests slow from now on, as vault.latency measures it; none: nothing any more."),
     answers: z
-      .array(Answer)
+      .array(ScriptedResponse)
       .min(1)
       .optional()
       .describe("Answers to calls of one's own, programs and probes that go before all earlier ones from now on."),

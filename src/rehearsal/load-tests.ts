@@ -10,7 +10,7 @@ import { formatFinding, type Finding } from "../lib/finding.ts";
 import { loadCatalog, type CatalogEntry } from "../runbook/catalog/load.ts";
 import { compileProgram } from "../runs/runner/compile-program.ts";
 import type { CompileRun } from "../runs/runner/timeline.ts";
-import type { OwnCalls } from "./answer.ts";
+import type { OwnCalls } from "./scripted-response.ts";
 import { castOf } from "./cast.ts";
 import { readTestFile } from "./read-test-file.ts";
 import { type RunbookTestFile, settingOf, type Rehearsed } from "./test-file.ts";

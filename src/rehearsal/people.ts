@@ -52,13 +52,13 @@ class ScriptedPeople implements People {
     this.#noteExpiry(run);
     const scene = this.#turnTo(run);
     const confirmation = unscriptedConfirmation(run, scene);
-    if (confirmation !== undefined) return await this.#ask(confirmation, "starter", { run, instance });
+    if (confirmation !== undefined) return await this.#send(confirmation, "starter", { run, instance });
     if (scene !== undefined && fits(scene, run)) {
       if (this.#isTooEarly(scene)) return { did: "nothing" };
       return deedOf(scene) === "expire" ? this.#letExpire(run) : await this.#play(scene, run, instance);
     }
     const standIn = this.#standIn(run);
-    if (standIn !== undefined) return await this.#ask(standIn, actorsOf(standIn)[0] ?? "", { run, instance });
+    if (standIn !== undefined) return await this.#send(standIn, actorsOf(standIn)[0] ?? "", { run, instance });
     if (!waitsForHuman(run) || this.#around.stage.pendingChanges() > 0) return { did: "nothing" };
     return this.#around.stage.crashed() ? await this.#repeat(run, instance) : this.#miss(run);
   };
@@ -158,19 +158,19 @@ class ScriptedPeople implements People {
     const name = names[this.#actor] ?? "";
     this.#actor++;
     if (this.#actor >= names.length) this.#toNext();
-    return await this.#ask(scene, name, { run, instance });
+    return await this.#send(scene, name, { run, instance });
   }
 
-  async #ask(scene: Scene, name: string, { run, instance }: Asked): Promise<Acted> {
+  async #send(scene: Scene, name: string, { run, instance }: RequestTarget): Promise<Acted> {
     const { cast, stage } = this.#around;
     const request = requestOf(scene, personNamed(cast, name), { run, cast });
     // If the program dies during the request, the request still counts: the crash comes after the append.
-    const answer = await Promise.race([instance.service.ask(request), instance.died]);
-    if (answer === undefined || stage.crashed()) return { did: "something" };
-    const got = answer.ok ? undefined : answer.code;
+    const result = await Promise.race([instance.service.request(request), instance.died]);
+    if (result === undefined || stage.crashed()) return { did: "something" };
+    const got = result.ok ? undefined : result.code;
     if (got === scene.refused) return { did: "something" };
     const wanted = scene.refused === undefined ? "" : `; "${scene.refused}" was expected`;
-    const why = answer.ok ? "was not refused" : `was refused: ${answer.why} (${answer.code})`;
+    const why = result.ok ? "was not refused" : `was refused: ${result.why} (${result.code})`;
     return { did: "problem", why: `${name} wanted to ${deedOf(scene)} at "${scene.at}" and ${why}${wanted}` };
   }
 
@@ -184,12 +184,12 @@ class ScriptedPeople implements People {
     const times = again === undefined ? 0 : (this.#repeats.get(again) ?? 0);
     if (again !== undefined && times < MAX_REPEATS) {
       this.#repeats.set(again, times + 1);
-      for (const name of actorsOf(again)) await this.#ask(again, name, { run, instance });
+      for (const name of actorsOf(again)) await this.#send(again, name, { run, instance });
       return { did: "something" };
     }
     if (!isLeftToPeople(run, this.#around.stage)) return this.#miss(run);
     const by = personNamed(this.#around.cast, "admin");
-    await instance.service.ask({ type: "abort", runId: run.id, by, reason: "the crash left it to people" });
+    await instance.service.request({ type: "abort", runId: run.id, by, reason: "the crash left it to people" });
     return { did: "ended" };
   }
 
@@ -210,7 +210,7 @@ function hasMoreToSay(scene: Scene, { phase }: OpenRun): boolean {
   return actorsOf(scene).some((name) => !votes.includes(name));
 }
 
-type Asked = { readonly run: OpenRun; readonly instance: Instance };
+type RequestTarget = { readonly run: OpenRun; readonly instance: Instance };
 
 function nobody(run: OpenRun, scene: Scene | undefined): Acted {
   const next = scene === undefined ? "`people` has nobody left" : `next in \`people\` ${sceneWords(scene)}`;

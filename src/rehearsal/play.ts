@@ -90,8 +90,8 @@ class Play {
       origin: { surface: "cli", ...(test.alert ? { alertGroup: ALERT } : {}) },
       dryRun: test.dryRun,
     });
-    const answer = await Promise.race([started, this.#instance.died]);
-    if (answer?.ok === false) this.#problems.push(`the run was not started: ${answer.why}`);
+    const result = await Promise.race([started, this.#instance.died]);
+    if (result?.ok === false) this.#problems.push(`the run was not started: ${result.why}`);
   }
 
   async run(): Promise<void> {

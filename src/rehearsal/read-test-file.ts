@@ -4,9 +4,9 @@ import type { Finding } from "../lib/finding.ts";
 import { suggestion } from "../lib/nearest.ts";
 import type { CatalogEntry } from "../runbook/catalog/load.ts";
 import { allSteps, definitionPath, stepAtPath } from "../runbook/steps.ts";
-import type { OwnCalls } from "./answer.ts";
+import type { OwnCalls } from "./scripted-response.ts";
 import { NODE_CHANGES, type Change } from "./change.ts";
-import { checkAnswers, type Problem } from "./check-answers.ts";
+import { checkResponses, type Problem } from "./check-responses.ts";
 import { castOf } from "./cast.ts";
 import { isGone } from "./shipped-steps.ts";
 import { nodeNames, RunbookTestFile, settingOf, type ClusterSetting, type Rehearsal } from "./test-file.ts";
@@ -37,7 +37,7 @@ export function readTestFile({
   const { value, positions } = reading;
   const problems = [
     ...ofFile(value, id),
-    ...checkAnswers(value, own),
+    ...checkResponses(value, own),
     ...(entry === undefined ? [] : problemsOf(value, entry)),
   ];
   const findings = problems.map((problem) => findingOf(file, problem, positions));

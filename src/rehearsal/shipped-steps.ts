@@ -3,7 +3,7 @@ import { definitionPath, parentOf, stepAtPath } from "../runbook/steps.ts";
 import type { Expectation, Scene } from "./test-file.ts";
 
 /** The steps that release 1.0.0 put to people in cases in which the runbook now goes on without them. */
-const ASKED_LESS: Readonly<Record<string, readonly string[]>> = {
+const NOW_OPTIONAL_PROMPTS: Readonly<Record<string, readonly string[]>> = {
   "emergency-seal": ["holders", "evidence", "healing"],
   upgrade: ["between", "notes.read", "notes_of_target"],
 };
@@ -22,11 +22,11 @@ export function isInShipped(entry: CatalogEntry, path: string): boolean {
   );
 }
 
-function isAskedLess(entry: CatalogEntry, path: string): boolean {
+function isNowOptional(entry: CatalogEntry, path: string): boolean {
   for (let parent = parentOf(path)?.path; parent !== undefined; parent = parentOf(parent)?.path) {
     const step = stepAtPath(entry, parent);
     if (step !== undefined && "include" in step)
-      return ASKED_LESS[step.include]?.includes(definitionPath(path.slice(parent.length + 1))) === true;
+      return NOW_OPTIONAL_PROMPTS[step.include]?.includes(definitionPath(path.slice(parent.length + 1))) === true;
   }
   return false;
 }
@@ -39,7 +39,7 @@ type Course = { readonly played: readonly Scene[]; readonly wasAborted: boolean 
  */
 export function isExcused(entry: CatalogEntry, scene: Scene, { played, wasAborted }: Course): boolean {
   if (!isInShipped(entry, scene.at)) return false;
-  if (isAskedLess(entry, scene.at)) return true;
+  if (isNowOptional(entry, scene.at)) return true;
   if (scene.refused !== undefined) return false;
   // A release may leave out what depended on a skipped step.
   const hasSkipped = played.some(({ at, skip, refused }) => skip !== undefined && !refused && isInShipped(entry, at));

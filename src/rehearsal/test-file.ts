@@ -10,7 +10,7 @@ import { Duration } from "../runbook/schema.ts";
 import { REFUSALS } from "../runs/engine/commands.ts";
 import type { CompileRun } from "../runs/runner/timeline.ts";
 import { hasHa, STORAGES } from "../sandbox/vault/state.ts";
-import { Answer, type OwnCalls } from "./answer.ts";
+import { ScriptedResponse, type OwnCalls } from "./scripted-response.ts";
 import { Change, KeySetting } from "./change.ts";
 import { KubernetesSetting } from "./kubernetes-setting.ts";
 
@@ -259,7 +259,7 @@ const Rehearsal = z.strictObject({
   name: NonEmptyText.describe("A sentence about what happens."),
   cluster: ClusterSetting.prefault({}).describe("What differs from the file's `cluster`."),
   inputs: Inputs.default({}).describe("What differs from the file's `inputs`."),
-  answers: z.array(Answer).default([]).describe("Answers that go before the file's `answers`."),
+  answers: z.array(ScriptedResponse).default([]).describe("Answers that go before the file's `answers`."),
   by: NonEmptyText.default("starter").describe("Who starts the run."),
   alert: z.boolean().default(false).describe("The run is started from a firing alert."),
   dryRun: z.boolean().default(false).describe("Reads and plans only."),
@@ -278,7 +278,7 @@ export const RunbookTestFile = z.strictObject({
   cluster: ClusterSetting.prefault({}).describe("The cluster of every test."),
   inputs: Inputs.default({}).describe("The inputs of every test."),
   answers: z
-    .array(Answer)
+    .array(ScriptedResponse)
     .default([])
     .describe("What calls of one's own, programs and HTTP probes answer in every test; the first that fits counts."),
   people: z
@@ -326,8 +326,8 @@ export type Rehearsed = {
   readonly checks: ReadonlyMap<string, Check>;
   readonly actions: ReadonlyMap<string, Action>;
   readonly own: OwnCalls;
-  /** The test's answers, then those of its file. */
-  readonly answers: readonly Answer[];
+  /** The test's scripted responses, then those of its file. */
+  readonly answers: readonly ScriptedResponse[];
 };
 
 /** The alert group of a test with `alert: true`. */

@@ -9,7 +9,7 @@ export type BrokenRunbook = {
   readonly layer?: number;
   /** The file of the same name in an earlier folder, which is not used in its place. */
   readonly replaces?: string;
-  /** The alerts that it would answer, if they can be read from the file. */
+  /** The alerts that it would handle, if they can be read from the file. */
   readonly alerts: readonly string[];
   /** Never empty. */
   readonly findings: readonly Finding[];

@@ -111,13 +111,13 @@ type Count = readonly (readonly [name: string, value: number])[];
 type Counted = {
   readonly title: string;
   readonly unit: string;
-  readonly count: (result: Values, asked: Values) => Count;
+  readonly count: (result: Values, checkInputs: Values) => Count;
 };
 
 const LeasesCount = z.object({ total_known: z.boolean(), total: z.number(), irrevocable: z.number() });
 const Leases = z.object({ leases: z.number(), more: z.literal(false) });
 const CaughtUp = z.object({ known: z.literal(true), leader_index: z.number().positive(), lag: z.number() });
-const Asked = z.object({ prefix: z.string().optional(), node: z.string().optional() });
+const CheckInputs = z.object({ prefix: z.string().optional(), node: z.string().optional() });
 
 const COUNTED: Readonly<Record<string, Counted>> = {
   "vault.leases-count": {
@@ -132,18 +132,18 @@ const COUNTED: Readonly<Record<string, Counted>> = {
   "vault.leases": {
     title: "Leases below a prefix",
     unit: "leases",
-    count: (result, asked) => {
+    count: (result, checkInputs) => {
       const { data } = Leases.safeParse(result);
-      const { prefix } = Asked.safeParse(asked).data ?? {};
+      const { prefix } = CheckInputs.safeParse(checkInputs).data ?? {};
       return data === undefined || prefix === undefined ? [] : [[prefix, data.leases]];
     },
   },
   "vault.caught-up": {
     title: "Raft entries behind the leader",
     unit: "entries",
-    count: (result, asked) => {
+    count: (result, checkInputs) => {
       const { data } = CaughtUp.safeParse(result);
-      const { node } = Asked.safeParse(asked).data ?? {};
+      const { node } = CheckInputs.safeParse(checkInputs).data ?? {};
       return data === undefined || node === undefined ? [] : [[node, data.lag]];
     },
   },
@@ -171,7 +171,7 @@ function beforeAndNow(run: AnyRun, step: StepRecord, marks: Chart["marks"]): rea
 
 function countAt(run: AnyRun, path: string, { count }: Counted): Count {
   const result = run.results[path];
-  return result === undefined ? [] : count(result, askedAt(run, path));
+  return result === undefined ? [] : count(result, checkInputsAt(run, path));
 }
 
 /** The name of the check that a `check` or `wait` step reads. */
@@ -183,7 +183,7 @@ function checkOf(run: AnyRun, path: string): string | undefined {
 }
 
 /** The inputs of a step's check that are literals or a single reference: `${inputs.node}`, `${node}` in a loop. */
-function askedAt(run: AnyRun, path: string): Values {
+function checkInputsAt(run: AnyRun, path: string): Values {
   const step = stepAtPath(run, path);
   if (step === undefined || !("with" in step)) return {};
   const { inputs, items, steps } = scopeAt(run, path);

@@ -6,7 +6,7 @@ import type { Identity } from "./outgoing.ts";
 
 export type Admission = {
   readonly bot: Bot;
-  /** The bot's own identity; undefined while Slack has not answered `auth.test`. */
+  /** The bot's own identity; undefined while Slack has not responded to `auth.test`. */
   readonly identity: () => Promise<Identity | undefined>;
 };
 

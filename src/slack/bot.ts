@@ -85,13 +85,13 @@ export type SlackBotOptions = Services & {
   /** A person's member id, for mentions; default: only unlisted people (`slack:U…`) have one. */
   readonly memberOf?: (person: Person) => string | undefined;
   /** The member ids of people who can grant a role; default: none. */
-  readonly askWhom?: () => Promise<readonly string[]>;
+  readonly listAdmins?: () => Promise<readonly string[]>;
   /** Draws a chart as a PNG; default: no charts. */
   readonly drawChart?: (chart: Chart) => Promise<Uint8Array>;
   readonly delay?: Delay;
   /** How long the bot may work on a submitted form before it acks; default: 2,000. Slack gives up after 3,000. */
   readonly ackBudgetMs?: number;
-  /** A person who has no answer after this long is told that it is on its way; default: 1,500, to arrive within 2 s. */
+  /** After this long without a reply, the person gets a progress notice; default: 1,500, so that it arrives within 2 s. */
   readonly delayNoticeMs?: number;
   /** Time limit for one attempt to connect; default: 15,000. */
   readonly connectMs?: number;

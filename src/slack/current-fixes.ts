@@ -19,7 +19,7 @@ export function fixFor({ catalog }: Pick<Bot, "catalog">, cluster: string, troub
 type CurrentFixes = {
   /** Those for critical problems first. */
   readonly fixes: readonly (Fix & { readonly problem: ProblemView })[];
-  /** The clusters that did not answer in time. */
+  /** The clusters that did not respond in time. */
   readonly unread: readonly string[];
 };
 

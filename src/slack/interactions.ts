@@ -5,10 +5,10 @@ import { sha256 } from "../lib/sha256.ts";
 import type { Actor } from "../people/access/person.ts";
 import { FormMetadata, placeOf, readMetadata, type Outcome } from "./actions/form.ts";
 import { BUTTONS, MODALS } from "./actions/registry.ts";
-import { answerSuggestion, type Suggestions } from "./actions/search.ts";
+import { handleSuggestion, type Suggestions } from "./actions/search.ts";
 import { claim, isFor, ReplayedError, stampForms, workspaceRefusal, type Admission } from "./admission.ts";
 import type { Bot } from "./bot.ts";
-import { answerSlash } from "./commands/registry.ts";
+import { handleSlashCommand } from "./commands/registry.ts";
 import { say, type Content } from "./draw/content.ts";
 import { escape } from "./draw/mrkdwn.ts";
 import { handleEvent } from "./events.ts";
@@ -34,31 +34,31 @@ const NOT_YOURS =
 
 /**
  * Registers one catch-all listener for each kind of interaction, so that everything a person does is acknowledged
- * (acked) within Slack's three seconds, and answered by a change or a message.
+ * (acked) within Slack's three seconds, and followed by a change or a message.
  */
 export function listen(app: App, listening: Listening): void {
   const { track, bot } = listening;
   app.command(COMMAND, async ({ ack, body }) => {
     await acknowledge(bot, async () => await ack());
-    track(afterAcks(async () => await answerCommand(listening, body)));
+    track(afterAcks(async () => await handleCommand(listening, body)));
   });
   app.action(/.*/u, async ({ ack, body }) => {
     await acknowledge(bot, async () => await ack());
-    track(afterAcks(async () => await answerClick(listening, body)));
+    track(afterAcks(async () => await handleClick(listening, body)));
   });
   app.view(/.*/u, async ({ ack, body }) => {
-    const answer = answerSubmission(listening, body, async (errors) => {
+    const handling = handleSubmission(listening, body, async (errors) => {
       if (errors === undefined) await ack();
       else await ack(bot.outgoing.viewErrors(errors));
     });
-    track(answer);
-    await answer;
+    track(handling);
+    await handling;
   });
   app.view({ callback_id: /.*/u, type: "view_closed" }, async ({ ack }) => {
     await acknowledge(bot, async () => await ack());
   });
   app.options(/.*/u, async ({ ack, body }) => {
-    const suggest = async (): Promise<Suggestions> => await answerSuggestion(bot, body);
+    const suggest = async (): Promise<Suggestions> => await handleSuggestion(bot, body);
     const suggestions = await ifAdmitted(listening, { body, what: "suggestions" }, suggest, () => ({ options: [] }));
     await acknowledge(bot, async () => await ack(suggestions));
   });
@@ -85,28 +85,28 @@ async function afterAcks(work: () => Promise<void>): Promise<void> {
   await work();
 }
 
-async function answerCommand(listening: Listening, body: unknown): Promise<void> {
+async function handleCommand(listening: Listening, body: unknown): Promise<void> {
   const { outgoing, channel } = listening.bot;
   const { text, user_id: slackId, trigger_id: triggerId, response_url: responseUrl } = CommandBody.parse(body);
   const ways: readonly Way[] = [
     async (content) => await outgoing.respond(responseUrl, content),
     async (content) => await outgoing.whisper({ channel, threadTs: undefined }, slackId, content),
   ];
-  await answerPerson(
+  await handleInteraction(
     listening,
     { body, what: "slash command", id: `command:${triggerId}`, slackId, ways },
-    async (bot, identify) => await answerSlash(bot, text, { identify, slackId, triggerId }),
+    async (bot, identify) => await handleSlashCommand(bot, text, { identify, slackId, triggerId }),
   );
 }
 
-async function answerClick(listening: Listening, body: unknown): Promise<void> {
+async function handleClick(listening: Listening, body: unknown): Promise<void> {
   const clicked = ClickBody.parse(body);
   const { user, actions, trigger_id: triggerId, view } = clicked;
   const [action] = actions;
   const place = placeOfClick(clicked, listening.bot.channel);
-  const ways = waysToAnswer(listening.bot, clicked, place);
+  const ways = replyMethods(listening.bot, clicked, place);
   const interaction = { body, what: action?.action_id ?? "click", id: `click:${triggerId}`, slackId: user.id, ways };
-  await answerPerson(listening, interaction, async (bot, identify) => {
+  await handleInteraction(listening, interaction, async (bot, identify) => {
     const handler = action === undefined ? undefined : handlerOf(BUTTONS, unnumbered(action.action_id));
     if (action === undefined || handler === undefined) {
       bot.observer.refused("unknown_action");
@@ -126,9 +126,9 @@ async function answerClick(listening: Listening, body: unknown): Promise<void> {
 }
 
 /**
- * Slack shows an answer with a `thread_ts` only to a person who has that thread open. So a click on a thread's root
- * (whose `thread_ts` is its own ts), or on a reply that is also shown in the channel, is answered in the channel. A
- * click on an ephemeral message comes without `message`; its thread is in `container`.
+ * Slack shows a response with a `thread_ts` only to a person who has that thread open. So a click on a thread's root
+ * (whose `thread_ts` is its own ts), or on a reply that is also shown in the channel, gets its response in the channel.
+ * A click on an ephemeral message comes without `message`; its thread is in `container`.
  */
 function placeOfClick({ channel, message, container }: ClickBody, fallback: string): Place {
   const threadTs = message?.thread_ts ?? container?.thread_ts;
@@ -137,7 +137,7 @@ function placeOfClick({ channel, message, container }: ClickBody, fallback: stri
 }
 
 /** Next to the button, where the person is looking. A click in Home has no channel and gets a direct message. */
-function waysToAnswer(
+function replyMethods(
   { outgoing }: Bot,
   { user, channel, response_url: url }: ClickBody,
   place: Place,
@@ -155,13 +155,13 @@ type Delivered = { readonly body: unknown; readonly what: string };
 type Interaction = Delivered & { readonly id: string; readonly slackId: string; readonly ways: readonly Way[] };
 
 /**
- * Runs the handler of a click or a command and shows its answer to that person only.
+ * Runs the handler of a click or a command and shows its reply to that person only.
  *
  * The handler starts before the store has said whether the delivery is a duplicate, so that it can open a form while
- * Slack's trigger is valid; a trigger works only once. A handler MUST call `identify` before it changes a run: that
- * is what stops a duplicate.
+ * Slack's trigger is valid; a trigger works only once. A handler MUST call `identify` before it changes a run: that is
+ * what stops a duplicate.
  */
-async function answerPerson(
+async function handleInteraction(
   listening: Listening,
   interaction: Interaction,
   handle: (bot: Bot, identify: () => Promise<Actor>) => Promise<Content | undefined>,
@@ -173,10 +173,15 @@ async function answerPerson(
     if (!(await isNew)) throw new ReplayedError();
     return await bot.identify(slackId);
   };
-  const answer = ifAdmitted(listening, interaction, async () => await handle(stampForms(bot, slackId), identify), say);
+  const handling = ifAdmitted(
+    listening,
+    interaction,
+    async () => await handle(stampForms(bot, slackId), identify),
+    say,
+  );
   try {
-    if (!(await within(delayNoticeMs, answer))) await reply(bot, say(WORKING), ways);
-    const content = await answer;
+    if (!(await within(delayNoticeMs, handling))) await reply(bot, say(WORKING), ways);
+    const content = await handling;
     if (content !== undefined && (await isNew)) await reply(bot, content, ways);
   } catch (error) {
     if (!(error instanceof ReplayedError)) throw error;
@@ -207,9 +212,9 @@ type ViewAck = (errors?: Readonly<Record<string, string>>) => Promise<void>;
 
 /**
  * A form's errors travel in its ack, so here the work comes before the ack. If it takes longer than the budget, the
- * form closes and the answer follows as a message.
+ * form closes and the reply follows as a message.
  */
-async function answerSubmission(listening: Listening, body: unknown, ack: ViewAck): Promise<void> {
+async function handleSubmission(listening: Listening, body: unknown, ack: ViewAck): Promise<void> {
   const { bot, ackBudgetMs } = listening;
   const submitted = SubmitBody.parse(body);
   const pending = ifAdmitted(

@@ -104,7 +104,7 @@ type SlackLabels = { readonly kinds: readonly string[]; readonly reasons: readon
 
 export type SlackSource = Pick<SlackBot, "state" | "connections" | "status">;
 
-/** Time limit for the store, so that a scrape is answered even if the store hangs. */
+/** Time limit for the store, so that a scrape completes even if the store hangs. */
 const STORE_WITHIN_MS = 2000;
 
 const LATE = {
@@ -182,7 +182,7 @@ function recorder(record: (write: (instruments: SlackInstruments) => void) => vo
   };
 }
 
-/** If the store does not answer, only these samples are missing from the page. */
+/** If the store does not respond, only these samples are missing from the page. */
 async function readSending(
   bot: SlackSource | undefined,
   { timers, logger }: SlackMetricsOptions,

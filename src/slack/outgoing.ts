@@ -37,7 +37,7 @@ export type Outgoing = {
   readonly direct: (userId: string, content: Content) => Promise<void>;
   /** A message that only one person sees (`chat.postEphemeral`). */
   readonly whisper: (place: Place, user: string, content: Content) => Promise<void>;
-  /** An ephemeral answer through a `response_url`. */
+  /** An ephemeral reply through a `response_url`. */
   readonly respond: (responseUrl: string, content: Content) => Promise<void>;
   /** `views.open` */
   readonly openView: (triggerId: string, view: types.ModalView) => Promise<OpenedView>;

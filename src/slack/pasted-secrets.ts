@@ -167,7 +167,7 @@ async function noteInRun(
     const text = `a person pasted something that looks like a ${kind} into this thread; ${outcome}`;
     for (const { run } of await bot.runs.list({ open: true, limit: OPEN_RUNS }))
       if (await hangsAt(bot, run, { channel, threadTs }))
-        await bot.runs.ask({ type: "note", runId: run.id, by: SEALWATCH, text });
+        await bot.runs.request({ type: "note", runId: run.id, by: SEALWATCH, text });
   } catch (error) {
     bot.logger.warn("cannot note in a run that a secret was pasted", { error: redact(toFailure(error).message) });
   }

@@ -19,7 +19,7 @@ import type { DrillFacts, Insight, LeaseFacts } from "./insight.ts";
 
 export type SlackInsightOptions = {
   readonly clusters: readonly VaultCluster[];
-  /** Diagnoses a cluster; must answer within `READ_TIMEOUT_MS`. */
+  /** Diagnoses a cluster; must return within `READ_TIMEOUT_MS`. */
   readonly poll: PollCluster;
   readonly lastOperations?: Diagnosis["lastOperations"];
   /** The watches that the collector `backup` started. */
@@ -40,7 +40,7 @@ const LEASES_CACHE_MS = 5000;
 /** Drills are due weeks apart, and finding the last one reads up to a thousand summaries. */
 const DRILLS_CACHE_MS = 30_000;
 
-/** The data that the bot shows besides runs and alerts. Every method answers within three seconds and never rejects. */
+/** The data that the bot shows besides runs and alerts. Every method returns within three seconds and never rejects. */
 export function createSlackInsight(options: SlackInsightOptions): Insight {
   const { clusters, backups, clock, runs, catalog } = options;
   const statusReaders = byCluster(clusters, (cluster) => {
@@ -96,10 +96,10 @@ function noLeases(cluster: string, why: string): LeaseFacts {
   return { cluster, at: undefined, total: undefined, irrevocable: undefined, byMount: [], why };
 }
 
-/** Time limit for all calls of a read. Then they are aborted, and the answer has what was found so far. */
+/** Time limit for all calls of a read. Then they are aborted, and the result has what was found so far. */
 export const READ_TIMEOUT_MS = 2500;
 
-/** Hard limit for a read that ignores its signal: the user is promised an answer within three seconds. */
+/** Hard limit for a read that ignores its signal: the user is promised a reply within three seconds. */
 const GIVE_UP_MS = 2900;
 
 type InTime = { readonly timers: Timers; readonly logger: Logger };

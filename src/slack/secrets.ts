@@ -98,7 +98,7 @@ export function rotation(kind: string): string {
   return ROTATION[kind] ?? "replace it";
 }
 
-/** The answer to a secret in a command or a form. `kind` comes from `findSecret`. */
+/** The reply to a secret in a command or a form. `kind` comes from `findSecret`. */
 export function secretRefusal(kind: string): string {
   return `That looks like a ${kind}. It was not used or stored here, but Slack has seen it: ${rotation(kind)}. sealwatch never asks for secrets.`;
 }

@@ -3,7 +3,7 @@ import { FailureError } from "../lib/failure.ts";
 import { createKeyedMutex } from "../lib/keyed-mutex.ts";
 import { silentLogger, type Logger } from "../lib/logger.ts";
 import type { Secret } from "../lib/secret.ts";
-import type { AlertGroup, RunAnswer, RunService } from "../runs/runner/ports.ts";
+import type { AlertGroup, RunResponse, RunService } from "../runs/runner/ports.ts";
 import { offeredRunbooks } from "./actions/open-runbook.ts";
 import { approversOf } from "./approvers.ts";
 import type { Bot, SlackBotConfig, SlackBotOptions } from "./bot.ts";
@@ -34,9 +34,9 @@ export type SlackBot = {
   readonly status: () => Promise<PublisherStatus>;
   /** Handles what Slack posts to `/slack/events`; only in HTTP mode. */
   readonly handle: HttpHandler | undefined;
-  /** Resolves when every interaction is answered and Slack shows the stored state. */
+  /** Resolves when every interaction is handled and Slack shows the stored state. */
   readonly idle: () => Promise<void>;
-  /** Stops accepting interactions, then spends at most five seconds on open answers and due messages. */
+  /** Stops accepting interactions, then spends at most five seconds on pending replies and due messages. */
   readonly stop: () => Promise<void>;
 };
 
@@ -116,7 +116,7 @@ function createBot(options: SlackBotOptions): Bot {
   };
 }
 
-type RefusalCode = Extract<RunAnswer, { ok: false }>["code"];
+type RefusalCode = Extract<RunResponse, { ok: false }>["code"];
 
 const REASONS = {
   "no-such-run": "unknown_action",
@@ -140,22 +140,22 @@ const REASONS = {
 
 /** Wraps the run service, so that its refusals to people in Slack are counted. */
 export function countRefusals(runs: RunService, observer: SlackObserver): RunService {
-  const counted = (answer: RunAnswer): RunAnswer => {
-    if (!answer.ok) observer.refused(REASONS[answer.code]);
-    return answer;
+  const counted = (result: RunResponse): RunResponse => {
+    if (!result.ok) observer.refused(REASONS[result.code]);
+    return result;
   };
   return {
     ...runs,
     start: async (request) => counted(await runs.start(request)),
-    ask: async (request) => counted(await runs.ask(request)),
+    request: async (request) => counted(await runs.request(request)),
   };
 }
 
 export function openPublisher(options: SlackBotOptions, bot: Bot, delay: Delay): Publisher {
-  const { lock, timers, drawChart, askWhom, memberOf, config } = options;
+  const { lock, timers, drawChart, listAdmins, memberOf, config } = options;
   const { steps = "classic", escalateTo } = config;
   const { remindAfterMs = REMIND_AFTER_MS, escalateAfterMs = ESCALATE_AFTER_MS } = config;
-  const homes = createHomeKeeper({ ...bot, ...(askWhom === undefined ? {} : { askWhom }) });
+  const homes = createHomeKeeper({ ...bot, ...(listAdmins === undefined ? {} : { listAdmins }) });
   return createPublisher({
     ...bot,
     lock,

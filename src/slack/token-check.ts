@@ -11,7 +11,7 @@ type TokenCheckOptions = {
   readonly signal: AbortSignal;
 };
 
-/** Verifies the bot token, and learns the bot's identity from the answer. */
+/** Verifies the bot token, and learns the bot's identity from the response. */
 export type TokenCheck = {
   /** Starts a check in the background, unless one is running. */
   readonly check: () => void;
@@ -26,7 +26,7 @@ const IDENTITY_WITHIN_MS = 1500;
 
 /**
  * Calls `auth.test` and logs the result, so that a wrong token shows at the start and not at the first alert. Retries
- * until Slack gives a definite answer. After a refusal, the next call of `check` or `identity` asks again.
+ * until Slack gives a definite response. After a refusal, the next call of `check` or `identity` tries again.
  */
 export function createTokenCheck(options: TokenCheckOptions): TokenCheck {
   let known: Identity | undefined;

@@ -11,7 +11,7 @@ import { createWebClient, sortSlackError, type SlackRoute } from "./web-client.t
 export type SlackDirectoryOptions = SlackRoute & {
   readonly botToken: Secret;
   readonly logger: Logger;
-  /** For each call; default: 2,000, because a person is waiting for the answer to a click. */
+  /** For each call; default: 2,000, because a person is waiting for the reply to a click. */
   readonly timeoutMs?: number;
 };
 
@@ -29,14 +29,14 @@ export function createSlackDirectory(options: SlackDirectoryOptions): SlackDirec
   const ourTeam = onceItWorks(async () => Team.parse(await client.auth.test()));
   return {
     members: async (userGroup) =>
-      await asked(`the members of user group ${userGroup}`, "usergroups:read", sayPlan, async () => {
+      await callSlack(`the members of user group ${userGroup}`, "usergroups:read", sayPlan, async () => {
         const group = await findGroup(client, userGroup, await ourTeam());
         return Members.parse(await client.usergroups.users.list(group)).users;
       }),
     account: async (memberId) =>
-      await asked(`the account of ${memberId}`, "users:read", sayPlan, async () => {
-        const [answer, team] = await Promise.all([client.users.info({ user: memberId }), ourTeam()]);
-        const { user } = Account.parse(answer);
+      await callSlack(`the account of ${memberId}`, "users:read", sayPlan, async () => {
+        const [response, team] = await Promise.all([client.users.info({ user: memberId }), ourTeam()]);
+        const { user } = Account.parse(response);
         return { kind: kindOf(user, team), name: nameOf(user) };
       }),
   };
@@ -117,13 +117,13 @@ function theOnly(found: readonly Group[], name: string): Group {
   throw new FailureError({ reason: "refused", retryable: false, message });
 }
 
-async function asked<T>(what: string, scope: string, sayPlan: () => void, ask: () => Promise<T>): Promise<T> {
+async function callSlack<T>(what: string, scope: string, sayPlan: () => void, request: () => Promise<T>): Promise<T> {
   const fail = (reason: FailureReason, why: string, error: unknown): FailureError => {
     const retryable = reason === "rate-limited" || reason === "unreachable";
     return new FailureError({ reason, retryable, message: `cannot read ${what} from Slack: ${why}` }, { cause: error });
   };
   try {
-    return await ask();
+    return await request();
   } catch (error) {
     if (error instanceof z.ZodError) throw fail("invalid-answer", "the answer has an unexpected form", error);
     if (error instanceof FailureError) throw fail(error.reason, error.message, error);

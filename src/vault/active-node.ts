@@ -1,6 +1,6 @@
 import { disputeFailure, isDisputed, isForeignId, ourClusterId, foreignNodeFailure } from "../lib/cluster-id.ts";
 import { FailureError, toFailure } from "../lib/failure.ts";
-import { claimsLead, waysToLeader, type LeadAnswers } from "../lib/leadership.ts";
+import { claimsLead, waysToLeader, type LeaderResponses } from "../lib/leadership.ts";
 import type { ActiveNodeOptions, VaultCluster } from "./cluster.ts";
 import type { SysHealth, SysLeader } from "./endpoints/health.ts";
 import type { VaultNode } from "./node.ts";
@@ -12,7 +12,7 @@ type NodeReport = {
   readonly node: VaultNode;
   readonly leader: SysLeader | undefined;
   /** Why there is no `leader`. */
-  readonly refusals: LeadAnswers["refusals"];
+  readonly refusals: LeaderResponses["refusals"];
   readonly health: SysHealth | undefined;
 };
 
@@ -20,8 +20,8 @@ type FindOptions = ActiveNodeOptions &
   Partial<Pick<VaultCluster, "knownIdentity">> & { readonly asLeader?: ((node: VaultNode) => VaultNode) | undefined };
 
 /**
- * Asks every node for `sys/leader` and returns the one that says it is active. Of two, the one that became active later
- * wins, because a leader that was cut off keeps claiming the lead until it notices. If a rate limit refuses
+ * Queries every node for `sys/leader` and returns the one that says it is active. Of two, the one that became active
+ * later wins, because a leader that was cut off keeps claiming the lead until it notices. If a rate limit refuses
  * `sys/leader`, `sys/health` decides. Nodes whose cluster id is another cluster's are left out.
  *
  * Throws `no-leader`, with what each node said; also if a server without high availability is not the only one serving.
@@ -33,8 +33,10 @@ export async function findActiveNode(
   nodes: readonly VaultNode[],
   options: FindOptions = {},
 ): Promise<VaultNode> {
-  const { knownIdentity = () => undefined, asLeader, ...asking } = options;
-  const reports = await askAll(nodes, asking, (claim) => isForeignId(claim, ourClusterId(knownIdentity, [])));
+  const { knownIdentity = () => undefined, asLeader, ...queryOptions } = options;
+  const reports = await queryAllNodes(nodes, queryOptions, (claim) =>
+    isForeignId(claim, ourClusterId(knownIdentity, [])),
+  );
   const ids = reports.map(({ health }) => health?.clusterId);
   const ours = ourClusterId(knownIdentity, ids);
   const leading = waysToLeader(reports);
@@ -62,7 +64,7 @@ function nodeToCall(report: NodeReport, asLeader: FindOptions["asLeader"]): Vaul
   return claimsLead(report) || asLeader === undefined ? report.node : asLeader(report.node);
 }
 
-async function askAll(
+async function queryAllNodes(
   nodes: readonly VaultNode[],
   options: ActiveNodeOptions,
   isForeign: (claim: string | undefined) => boolean,
@@ -72,7 +74,7 @@ async function askAll(
   let grace: NodeJS.Timeout | undefined;
   const reports = await Promise.all(
     nodes.map(async (node) => {
-      const report = await ask(node, { ...options, signal });
+      const report = await queryNode(node, { ...options, signal });
       if (claimsLead(report) && !isForeign(report.health?.clusterId))
         grace ??= setTimeout(() => enough.abort(), GRACE_MS);
       return report;
@@ -82,7 +84,7 @@ async function askAll(
   return reports;
 }
 
-async function ask(node: VaultNode, { leaderOf, healthOf, ...options }: ActiveNodeOptions): Promise<NodeReport> {
+async function queryNode(node: VaultNode, { leaderOf, healthOf, ...options }: ActiveNodeOptions): Promise<NodeReport> {
   const [leader, health] = await Promise.allSettled([
     leaderOf === undefined ? node.leader(options) : leaderOf(node),
     healthOf === undefined ? node.health(options) : healthOf(node),

@@ -9,7 +9,7 @@ import { realTimers } from "../lib/wire/real-timers.ts";
 
 export type CallOptions = {
   readonly signal?: AbortSignal;
-  /** From the call to the last byte of the answer. The transport has a default. */
+  /** From the call to the last byte of the response. The transport has a default. */
   readonly timeoutMs?: number;
 };
 
@@ -20,14 +20,14 @@ export type VaultRequest = CallOptions & {
   readonly query?: Readonly<Record<string, string>>;
   readonly body?: Json;
   /** Marks a POST that only reads, so that its failure does not warn that it may have taken effect. */
-  readonly asks?: true;
+  readonly isQuery?: true;
   /** With `none` no token is sent, so that tokens go only where they are needed. A `Secret` is sent as it is. */
   readonly token: "none" | "read" | "operate" | Secret;
   /** Replaces the cluster's namespace; `root` sends none. `requestNamespace` decides whether it is sent. */
   readonly namespace?: string;
-  /** Status codes outside 2xx that count as answers (as for `sys/health`), unless the body is Vault's `errors`. */
+  /** Status codes outside 2xx that count as success (as for `sys/health`), unless the body is Vault's `errors`. */
   readonly accept?: readonly number[];
-  /** Vault answers with a wrapping token of this lifetime, in place of the data. */
+  /** Vault responds with a wrapping token of this lifetime, in place of the data. */
   readonly wrapMs?: number;
   /** A load balancer then chooses a node anew for the next call. */
   readonly closesConnection?: boolean;
@@ -35,11 +35,11 @@ export type VaultRequest = CallOptions & {
   readonly certificate?: { readonly certFile: string; readonly keyFile: string; readonly section: string };
   /** For a login: what to check if it is refused. */
   readonly ifRefused?: string;
-  /** A larger answer fails with `too-large`. */
+  /** A larger response fails with `too-large`. */
   readonly maxBytes?: number;
 };
 
-/** `body` is the parsed JSON; undefined if the answer was not JSON. */
+/** `body` is the parsed JSON; undefined if the response was not JSON. */
 export type VaultResponse = {
   readonly statusCode: number;
   readonly headers: Readonly<Record<string, string>>;
@@ -47,7 +47,7 @@ export type VaultResponse = {
   readonly body: unknown;
 };
 
-/** Iterating throws `FailureError` if the answer breaks off, takes too long or is too large. */
+/** Iterating throws `FailureError` if the response breaks off, takes too long or is too large. */
 export type VaultStream = {
   readonly headers: Readonly<Record<string, string>>;
   readonly body: AsyncIterable<Uint8Array>;
@@ -62,7 +62,7 @@ export type VaultTransport = {
   readonly nodeName: string;
   readonly address: string;
   readonly request: (request: VaultRequest) => Promise<VaultResponse>;
-  /** Sends a GET and streams a 2xx answer. The timeout covers the whole body. Leaving the iteration ends the call. */
+  /** Sends a GET and streams a 2xx response. The timeout covers the whole body. Leaving the iteration ends the call. */
   readonly stream: (request: Omit<VaultRequest, "method" | "body" | "accept">) => Promise<VaultStream>;
   readonly probeListener: (options?: CallOptions) => Promise<ListenerProbe>;
   /** Aborts running calls; with `idle` it waits for them instead. Later calls fail with `unreachable`. */
@@ -94,7 +94,7 @@ export type ListenerProbe = {
   /** Undefined for plain HTTP, like `certificate`. */
   readonly tlsMs: number | undefined;
   readonly certificate: ListenerCertificate | undefined;
-  /** The machine answers, but nothing listens on the port: the process is not running. */
+  /** The machine responds, but nothing listens on the port: the process is not running. */
   readonly refused?: boolean;
   /** The probe gave up before the connection or its handshake had ended. */
   readonly timedOut?: boolean;
@@ -120,7 +120,7 @@ export type TokenSource = {
 };
 
 /** What an error may say about a request: never its body or its token. */
-export type Call = Pick<VaultRequest, "method" | "path" | "query" | "asks" | "ifRefused"> & {
+export type Call = Pick<VaultRequest, "method" | "path" | "query" | "isQuery" | "ifRefused"> & {
   readonly nodeName: string;
   readonly address: string;
   /** The request had no token, so a missing policy cannot be the cause. */
@@ -170,11 +170,11 @@ export function uncertain(call: Call, explanation: Omit<Explanation, "retryable"
   };
 }
 
-function reads({ method, asks }: Call): boolean {
-  return method === "GET" || asks === true;
+function reads({ method, isQuery }: Call): boolean {
+  return method === "GET" || isQuery === true;
 }
 
-export function parseAnswer<T>(
+export function parseResponse<T>(
   transport: VaultTransport,
   path: string,
   schema: z.ZodType<T>,

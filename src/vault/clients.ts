@@ -65,7 +65,7 @@ function createCanary(canary: Canary, way: Surroundings, revoking: Set<Promise<v
       .finally(() => revoking.delete(ending));
     revoking.add(ending);
   };
-  const ask: NonNullable<ClientCanary["ask"]> = async (call) => {
+  const ask: NonNullable<ClientCanary["request"]> = async (call) => {
     let path = auth === undefined ? (read ?? "") : loginPath(auth);
     let issued: Secret | undefined;
     try {
@@ -82,10 +82,10 @@ function createCanary(canary: Canary, way: Surroundings, revoking: Set<Promise<v
       if (issued !== undefined) revokeLater(issued);
     }
   };
-  return { name, intervalMs: interval, ask: auth !== undefined && api === undefined ? undefined : ask };
+  return { name, intervalMs: interval, request: auth !== undefined && api === undefined ? undefined : ask };
 }
 
-/** THE ANSWER IS SECRET, and is dropped here. */
+/** THE RESPONSE IS SECRET, and is dropped here. */
 async function readPath(
   { cluster, namespace, transports, clusterId }: Surroundings,
   { path, token }: { readonly path: string; readonly token: Secret },

@@ -17,9 +17,9 @@ const READ_MS = 2000;
 type Claim = { readonly node: VaultNode; readonly identity: ClusterIdentity };
 
 /**
- * Asks every node for the cluster's identity, and remembers the first one ever seen. Throws `wrong-cluster` if a node
- * reports another id than the configured or remembered one, or if two nodes disagree. If no node can say, returns what
- * is already known.
+ * Queries every node for the cluster's identity, and remembers the first one ever seen. Throws `wrong-cluster` if a
+ * node reports another id than the configured or remembered one, or if two nodes disagree. If no node can say, returns
+ * what is already known.
  */
 export async function readClusterIdentity(
   question: IdentityQuestion,
@@ -41,12 +41,12 @@ export async function readClusterIdentity(
 
 /** Nodes that report no cluster id (sealed, uninitialized, unreachable) are left out. A listener may hide the name. */
 async function readClaims(nodes: readonly VaultNode[], options: CallOptions): Promise<Claim[]> {
-  const answers = await Promise.allSettled(
+  const results = await Promise.allSettled(
     nodes.map(async (node) => ({ node, health: await node.health({ timeoutMs: READ_MS, ...options }) })),
   );
-  return answers.flatMap((answer) => {
-    if (answer.status === "rejected") return [];
-    const { node, health } = answer.value;
+  return results.flatMap((result) => {
+    if (result.status === "rejected") return [];
+    const { node, health } = result.value;
     if (health.clusterId === undefined || health.clusterId === "") return [];
     return [{ node, identity: { clusterId: health.clusterId, clusterName: health.clusterName ?? "" } }];
   });

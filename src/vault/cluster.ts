@@ -33,11 +33,11 @@ export type VaultCluster = {
    */
   readonly activeNode: (options?: ActiveNodeOptions) => Promise<VaultNode>;
   /**
-   * Asks the nodes, and throws `wrong-cluster` if they report another identity than the known one. If no node can say,
-   * returns the remembered one, or undefined if none was ever seen.
+   * Queries the nodes, and throws `wrong-cluster` if they report another identity than the known one. If no node can
+   * say, returns the remembered one, or undefined if none was ever seen.
    */
   readonly identity: (options?: CallOptions) => Promise<ClusterIdentity | undefined>;
-  /** The configured (`isPinned`, with an empty name) or remembered identity. Asks no node. */
+  /** The configured (`isPinned`, with an empty name) or remembered identity. Queries no node. */
   readonly knownIdentity: () => (ClusterIdentity & { readonly isPinned?: boolean }) | undefined;
   readonly product: (options?: CallOptions) => Promise<Product>;
   readonly operator: Operator;
@@ -48,7 +48,7 @@ export type VaultCluster = {
 };
 
 export type ClusterClients = {
-  /** The address that clients use. It is asked without a token. */
+  /** The address that clients use. It is queried without a token. */
   readonly address: VaultNode | undefined;
   readonly tokens: readonly { readonly name: string; readonly accessor: string }[];
   readonly canaries: readonly ClientCanary[];
@@ -57,15 +57,16 @@ export type ClusterClients = {
 export type ClientCanary = {
   readonly name: string;
   readonly intervalMs: number;
-  /** Logs in and reads, as configured. `path` is the last one that it asked for. Absent if it may not log in. */
-  readonly ask: ((call: CallOptions) => Promise<{ readonly path: string; readonly error?: FailureError }>) | undefined;
+  /** Logs in and reads, as configured. `path` is the last one that it requested. Absent if it may not log in. */
+  readonly request:
+    ((call: CallOptions) => Promise<{ readonly path: string; readonly error?: FailureError }>) | undefined;
 };
 
-/** `unknown` until a node has answered. */
+/** `unknown` until a node has responded. */
 export type Product = "vault" | "openbao" | "unknown";
 
 export type ActiveNodeOptions = CallOptions & {
-  /** For a caller that reads `sys/leader` from every node anyway; by default each node is asked. */
+  /** For a caller that reads `sys/leader` from every node anyway; by default each node is queried. */
   readonly leaderOf?: (node: VaultNode) => Promise<SysLeader>;
   /** The same for `sys/health`. */
   readonly healthOf?: (node: VaultNode) => Promise<SysHealth>;

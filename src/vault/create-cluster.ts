@@ -42,7 +42,7 @@ export type ClusterDependencies = {
   readonly observe?: ObserveCall;
   /** With it, reads are slowed down after a rate limit has refused one. */
   readonly time?: { readonly clock: Clock; readonly timers: Timers };
-  /** For a process that reads the cluster again and again: it keeps answers and, with `time`, connections. */
+  /** For a process that polls the cluster: it caches responses and, with `time`, keeps connections alive. */
   readonly readIntervalMs?: () => number;
 };
 
@@ -177,7 +177,7 @@ function otherNode({ name: cluster, nodes, clients }: VaultCluster, name: string
   });
 }
 
-/** Goes by the keys of the first `sys/health` that answers. */
+/** Goes by the keys of the first `sys/health` that responds. */
 export async function detectProduct(nodes: readonly VaultNode[], options: CallOptions = {}): Promise<Product> {
   try {
     const health = await Promise.any(nodes.map(async (node) => await node.health(options)));

@@ -15,8 +15,9 @@ import type { VaultRequest } from "./call.ts";
 export type Cue = "members" | "license" | { readonly metric: string; readonly by: "value" | "growth" };
 
 /**
- * For how many times `exporter.readInterval` scrapes, pages and the bot share an answer, unless its cue changes. A read
- * without a pace is made at every look. Of two endpoints with the same request, only one may have a pace.
+ * How long scrapes, pages and the bot share a response, in multiples of `exporter.readInterval`, unless its
+ * invalidation key changes. A read without an interval is made at every poll. Of two endpoints with the same request,
+ * only one may have an interval.
  */
 export type Pace = {
   readonly intervals: number;
@@ -28,36 +29,36 @@ export type Pace = {
 /** By default 15 seconds, 5 minutes and 10 minutes. */
 export const PACE = { state: { intervals: 1 }, setting: { intervals: 20 }, rare: { intervals: 40 } } as const;
 
-/** A read, for `node.read`. It must never change anything: no guard is asked before it is sent. */
+/** A read, for `node.read`. It must never change anything: no guard runs before it is sent. */
 export type Endpoint<T> = Pick<VaultRequest, "path" | "query" | "accept" | "maxBytes" | "namespace"> & {
   readonly token: "none" | "read";
   readonly pace?: Pace;
   /** Makes the read a POST with this body. Only for paths that change nothing, such as `sys/capabilities-self`. */
   readonly question?: Json;
   /** Lists only the fields that sealwatch needs, so that it fits all versions of both products. */
-  readonly answer: z.ZodType<T>;
+  readonly response: z.ZodType<T>;
 };
 
-/** A read whose answer may be too large to hold in memory, for `node.stream`. */
+/** A read whose response may be too large to hold in memory, for `node.stream`. */
 export type StreamedEndpoint = Pick<VaultRequest, "path" | "query" | "maxBytes"> &
   Pick<Endpoint<unknown>, "token" | "pace">;
 
 /**
  * A call that changes the cluster, for `node.change`. That method sends it with the token for actions, and in a run it
- * asks the guard first (`guardCluster`).
+ * checks the guard first (`guardCluster`).
  *
  * NEVER add a change that replaces the root key. sealwatch never does that: OpenBao's `PUT sys/rotate/root` replaces it
- * without asking for a single key share. src/config/check-calls.ts refuses such paths under `calls`.
+ * without requiring a single key share. src/config/check-calls.ts refuses such paths under `calls`.
  */
 export type Change<T = void> = Pick<VaultRequest, "method" | "path" | "query" | "body" | "timeoutMs" | "wrapMs"> & {
-  /** Only for a change whose answer the caller needs. */
-  readonly answer?: z.ZodType<T>;
+  /** Only for a change whose response the caller needs. */
+  readonly response?: z.ZodType<T>;
 };
 
 /** What a schema gives. */
 export type Parsed<Schema extends z.ZodType> = Readonly<z.infer<Schema>>;
 
-/** Most of Vault's answers come in an envelope, below `data`. */
+/** Most of Vault's responses come in an envelope, below `data`. */
 export function enveloped<T>(schema: z.ZodType<T>): z.ZodType<T> {
   return z.object({ data: schema }).transform(({ data }) => data);
 }

@@ -7,7 +7,7 @@ import type { VaultNode } from "./node.ts";
 /** `prefix` leads from the token's namespace to the cluster's. `home` is the token's, empty for the root namespace. */
 export type HeldCapabilities = { readonly byPath: Capabilities; readonly home: string; readonly prefix: string };
 
-/** Asks what the token for reading may do on the paths of these rules. Only its own namespace lets it ask. */
+/** Queries what the read token may do on the paths of these rules. That works only in its own namespace. */
 export async function readHeldCapabilities(
   node: VaultNode,
   rules: readonly PolicyRule[],
@@ -29,7 +29,7 @@ export function asWritten(
   rule: PolicyRule,
 ): PolicyRule | undefined {
   if (isRootOnly(rule.path)) return home === "" ? rule : undefined;
-  // A token looks itself up in its own namespace, wherever it asks.
+  // A token looks itself up in its own namespace, whatever the request's namespace.
   return rule.path === ownNamespace.path ? rule : { ...rule, path: prefix + rule.path };
 }
 

@@ -5,9 +5,9 @@ import type { Endpoint } from "./endpoint.ts";
 import { raftConfiguration, type RaftConfiguration } from "./endpoints/raft.ts";
 
 /**
- * - `scrape` sets the beat: once in each interval it reads anew, whoever else has read in between.
- * - `view`, such as a page or a card, takes what a scrape has read, and reads only if that is overdue.
- * - `fresh` always reads, and leaves its answers to the others, so that none of them goes back in time.
+ * - `scrape` drives the refresh: it reads once in each interval, whoever else has read in between.
+ * - `view`, such as a page or a card, uses what a scrape has read, and reads only if that is overdue.
+ * - `fresh` always reads, and caches its responses for the others, so that none of them goes back in time.
  */
 export type Reader = "scrape" | "view" | "fresh";
 
@@ -19,24 +19,24 @@ type Question<T> = {
   readonly intervals: number;
   /** For a `not-found` that no cue can change. */
   readonly intervalsIfAbsent?: number | undefined;
-  /** The answer is outdated when this changes. Without a result, it lasts one interval. */
+  /** The response is outdated when this changes. Without a result, it lasts one interval. */
   readonly cue?: Promise<string | undefined> | undefined;
   readonly call: CallOptions;
   readonly read: () => Promise<T>;
 };
 
 /** The poll that makes a request. `at` is when it began, so a node that delays it does not shift the refresh schedule. */
-export type Asker = { readonly reader: Reader; readonly at: Timestamp; readonly clock: Clock };
+export type CacheRequester = { readonly reader: Reader; readonly at: Timestamp; readonly clock: Clock };
 
-export type Answer<T> = { readonly value: T; readonly by: Asker; readonly tookMs: number };
+export type CachedResponse<T> = { readonly value: T; readonly by: CacheRequester; readonly tookMs: number };
 
-/** The answers of one cluster that all readers in a process share, because Vault audits each request. */
+/** The responses of one cluster that all readers in a process share, because Vault audits each request. */
 export type KeptAnswers = {
   readonly isOn: () => boolean;
-  /** Takes what each node says without a token, by its name. Any change outdates all answers. */
+  /** Takes a fingerprint of each node's token-free status, by node name. Any change invalidates the whole cache. */
   readonly follow: (signals: ReadonlyMap<string, string>, now: Timestamp) => void;
-  /** An answer that is due is never given again: if the new read fails, so does this. */
-  readonly get: <T>(question: Question<T>, asker: Asker) => Promise<Answer<T>>;
+  /** An expired response is never returned: if the new read fails, so does this. */
+  readonly get: <T>(question: Question<T>, requester: CacheRequester) => Promise<CachedResponse<T>>;
   /**
    * Raft's configuration if a poll has just read it, or found it still valid. Makes no request. It is the same object
    * until it is read again.
@@ -45,58 +45,58 @@ export type KeptAnswers = {
 };
 
 type Kept = Pick<Question<unknown>, "cue" | "path"> & {
-  readonly answer: Promise<Answer<unknown>>;
+  readonly response: Promise<CachedResponse<unknown>>;
   readonly at: Timestamp;
   readonly scrapedAt: Timestamp | undefined;
   intervals: number;
   /** The last poll that read it or compared its invalidation key. */
-  checkedBy: Asker;
+  checkedBy: CacheRequester;
   isAbsent?: true;
 };
 
 /** The part of an interval by which a scrape may be early or late. */
 const JITTER = 0.1;
 
-/** Asking again at once would only add the same refusal to the audit log. */
+/** Querying again at once would only add the same refusal to the audit log. */
 const LASTING: ReadonlySet<FailureReason> = new Set(["denied", "not-found", "refused", "standby"]);
 
 export function createKeptAnswers(intervalMs: () => number): KeptAnswers {
-  const answers = new Map<string, Kept>();
+  const entries = new Map<string, Kept>();
   const lastSignals = new Map<string, string>();
 
   const renew = async <T>(
     { key, path, intervals, intervalsIfAbsent, cue, read }: Question<T>,
-    by: Asker,
-  ): Promise<Answer<T>> => {
+    by: CacheRequester,
+  ): Promise<CachedResponse<T>> => {
     const begunAt = by.clock.now();
-    const answer = read().then((value) => ({ value, by, tookMs: by.clock.now() - begunAt }));
-    const scrapedAt = by.reader === "scrape" ? by.at : answers.get(key)?.scrapedAt;
-    const kept: Kept = { answer, at: by.at, scrapedAt, intervals, cue, path, checkedBy: by };
-    answers.set(key, kept);
-    return await answer.catch((error: unknown) => {
+    const response = read().then((value) => ({ value, by, tookMs: by.clock.now() - begunAt }));
+    const scrapedAt = by.reader === "scrape" ? by.at : entries.get(key)?.scrapedAt;
+    const kept: Kept = { response, at: by.at, scrapedAt, intervals, cue, path, checkedBy: by };
+    entries.set(key, kept);
+    return await response.catch((error: unknown) => {
       const { reason } = toFailure(error);
       if (reason !== "not-found") kept.intervals = 1;
       else if (intervalsIfAbsent !== undefined) [kept.intervals, kept.isAbsent] = [intervalsIfAbsent, true];
-      if (!LASTING.has(reason) && answers.get(key) === kept) answers.delete(key);
+      if (!LASTING.has(reason) && entries.get(key) === kept) entries.delete(key);
       throw error;
     });
   };
-  const get = async <T>(question: Question<T>, asker: Asker): Promise<Answer<T>> => {
+  const get = async <T>(question: Question<T>, requester: CacheRequester): Promise<CachedResponse<T>> => {
     const { key, cue, call, what } = question;
-    const kept = answers.get(key);
-    if (kept === undefined || isDue(kept, asker, intervalMs())) return await renew(question, asker);
+    const kept = entries.get(key);
+    if (kept === undefined || isDue(kept, requester, intervalMs())) return await renew(question, requester);
     if (cue !== undefined && kept.isAbsent !== true) {
       const intervals = await withinCall(intervalsByCue(kept, cue), call, what).catch(() => undefined);
-      if (answers.get(key) !== kept) return await get(question, asker);
-      if (intervals !== undefined && isDue({ ...kept, intervals }, asker, intervalMs()))
-        return await renew(question, asker);
-      if (intervals !== undefined) kept.checkedBy = asker;
+      if (entries.get(key) !== kept) return await get(question, requester);
+      if (intervals !== undefined && isDue({ ...kept, intervals }, requester, intervalMs()))
+        return await renew(question, requester);
+      if (intervals !== undefined) kept.checkedBy = requester;
     }
     try {
-      return (await withinCall(kept.answer, call, `cannot read ${what}`)) as Answer<T>;
+      return (await withinCall(kept.response, call, `cannot read ${what}`)) as CachedResponse<T>;
     } catch (error) {
-      // The reader who asked first has left.
-      if (toFailure(error).reason === "aborted" && call.signal?.aborted !== true) return await get(question, asker);
+      // The reader that started the request has aborted it.
+      if (toFailure(error).reason === "aborted" && call.signal?.aborted !== true) return await get(question, requester);
       throw error;
     }
   };
@@ -105,26 +105,27 @@ export function createKeptAnswers(intervalMs: () => number): KeptAnswers {
     follow: (signals, now) => {
       const hasChanged = [...signals].some(([node, signal]) => lastSignals.get(node) !== signal);
       for (const [node, signal] of signals) lastSignals.set(node, signal);
-      for (const [key, { at, intervals }] of answers)
-        if (hasChanged || cacheAge(at, now) > (intervals + 1) * intervalMs()) answers.delete(key);
+      for (const [key, { at, intervals }] of entries)
+        if (hasChanged || cacheAge(at, now) > (intervals + 1) * intervalMs()) entries.delete(key);
     },
     get,
-    members: async () => await currentOf(raftConfiguration, answers.values(), intervalMs()),
+    members: async () => await currentOf(raftConfiguration, entries.values(), intervalMs()),
   };
 }
 
 async function currentOf<T>({ path }: Endpoint<T>, all: Iterable<Kept>, intervalMs: number): Promise<T | undefined> {
-  const isCurrent = ({ at, clock }: Asker): boolean => cacheAge(at, clock.now()) < (1 + 2 * JITTER) * intervalMs;
+  const isCurrent = ({ at, clock }: CacheRequester): boolean =>
+    cacheAge(at, clock.now()) < (1 + 2 * JITTER) * intervalMs;
   const kept = [...all].find((each) => each.path === path && isCurrent(each.checkedBy));
-  return (await kept?.answer.catch(() => undefined))?.value as T | undefined;
+  return (await kept?.response.catch(() => undefined))?.value as T | undefined;
 }
 
-function isDue({ at, scrapedAt, intervals }: Kept, asker: Asker, intervalMs: number): boolean {
-  if (asker.reader === "fresh" || intervals === 0) return true;
-  const isScrape = asker.reader === "scrape";
+function isDue({ at, scrapedAt, intervals }: Kept, requester: CacheRequester, intervalMs: number): boolean {
+  if (requester.reader === "fresh" || intervals === 0) return true;
+  const isScrape = requester.reader === "scrape";
   const since = isScrape && intervals === 1 ? scrapedAt : at;
   const waitsForScrape = !isScrape && scrapedAt === at;
-  return since === undefined || asker.at - since >= (intervals + (waitsForScrape ? JITTER : -JITTER)) * intervalMs;
+  return since === undefined || requester.at - since >= (intervals + (waitsForScrape ? JITTER : -JITTER)) * intervalMs;
 }
 
 /** Throws if the cue has timed out. No time is left for another read then, so the answer keeps its pace. */

@@ -14,13 +14,13 @@ const PROBE_MS = 300;
 /** How long a status request may go unanswered before a new connection is tried beside the old one. */
 const SILENCE_MS = 500;
 
-const UNANSWERED = ["unreachable", "timeout", "aborted"];
+const NO_RESPONSE_REASONS = ["unreachable", "timeout", "aborted"];
 
 type Time = { readonly clock: Clock; readonly timers: Timers };
-type Asked = Parameters<VaultTransport["stream"]>[0] & Partial<Pick<VaultRequest, "method">>;
+type TransportRequest = Parameters<VaultTransport["stream"]>[0] & Partial<Pick<VaultRequest, "method">>;
 type Send<T> = (transport: VaultTransport, call: CallOptions) => Promise<T>;
 
-/** `since` is the time of its first answer. */
+/** `since` is the time of its first response. */
 type Pool = { readonly transport: VaultTransport; since?: Timestamp };
 
 /**
@@ -45,23 +45,25 @@ export function keepConnections(open: (idleMs?: number) => VaultTransport, time:
     const now = await withinCall(seen, { timeoutMs: PROBE_MS }, "probe", time.timers).catch(() => undefined);
     if (now === undefined || now !== before) retire(used);
   };
-  const route = async <T>(asked: Asked, send: Send<T>): Promise<T> => {
-    if (!isRead(asked)) return await send(brief, {});
+  const route = async <T>(vaultRequest: TransportRequest, send: Send<T>): Promise<T> => {
+    if (!isRead(vaultRequest)) return await send(brief, {});
     // A poll begins its probe in the same tick as its reads.
     await Promise.resolve().then(async () => await probed);
     if (pool.since !== undefined && cacheAge(pool.since, time.clock.now()) > LIFE_MS) retire(pool);
     const used = pool;
     if (used.since === undefined) {
-      const answer = send(used.transport, {});
-      if (!UNANSWERED.includes(await outcomeOf(answer))) used.since ??= time.clock.now();
-      return await answer;
+      const response = send(used.transport, {});
+      if (!NO_RESPONSE_REASONS.includes(await outcomeOf(response))) used.since ??= time.clock.now();
+      return await response;
     }
-    return await sendOnOld(send, { ...time, asked, old: used.transport, brief, retire: () => retire(used) });
+    return await sendOnOld(send, { ...time, vaultRequest, old: used.transport, brief, retire: () => retire(used) });
   };
   return {
     ...brief,
-    request: async (asked) => await route(asked, ({ request }, call) => request({ ...asked, ...call })),
-    stream: async (asked) => await route(asked, ({ stream }, call) => stream({ ...asked, ...call })),
+    request: async (vaultRequest) =>
+      await route(vaultRequest, ({ request }, call) => request({ ...vaultRequest, ...call })),
+    stream: async (vaultRequest) =>
+      await route(vaultRequest, ({ stream }, call) => stream({ ...vaultRequest, ...call })),
     probeListener: async (call) => {
       const probe = brief.probeListener(call);
       probed = heed(probe);
@@ -74,18 +76,18 @@ export function keepConnections(open: (idleMs?: number) => VaultTransport, time:
   };
 }
 
-function isRead({ method = "GET", token }: Asked): boolean {
+function isRead({ method = "GET", token }: TransportRequest): boolean {
   return method === "GET" && (token === "none" || token === "read");
 }
 
-/** Who answers a new connection, and with which verdict on its certificate; undefined if none can be made. */
+/** Identifies the peer of a new connection and the verdict on its certificate; undefined if none can be made. */
 function identify({ remoteAddress, certificate }: ListenerProbe, address: string): string | undefined {
   if (remoteAddress === undefined || (address.startsWith("https:") && certificate === undefined)) return undefined;
   return JSON.stringify([remoteAddress, certificate]);
 }
 
 type Attempt = Time & {
-  readonly asked: Asked;
+  readonly vaultRequest: TransportRequest;
   readonly old: VaultTransport;
   readonly brief: VaultTransport;
   readonly retire: () => void;
@@ -93,15 +95,15 @@ type Attempt = Time & {
 
 /** A firewall may have dropped the connection, with a reset or without. Neither says anything about the node. */
 async function sendOnOld<T>(send: Send<T>, attempt: Attempt): Promise<T> {
-  const { asked, old, brief, retire, clock, timers } = attempt;
-  const { timeoutMs } = asked;
+  const { vaultRequest, old, brief, retire, clock, timers } = attempt;
+  const { timeoutMs } = vaultRequest;
   // A read without a token is quick and cheap, so its silence is suspect and a second one does no harm.
-  const isStatus = asked.token === "none";
+  const isStatus = vaultRequest.token === "none";
   const begunAt = clock.now();
   const first = send(old, {});
   const ended = outcomeOf(first);
   const patience = isStatus ? { timeoutMs: Math.min(SILENCE_MS, (timeoutMs ?? Infinity) / 2) } : {};
-  const outcome = await withinCall(ended, patience, asked.path, timers).catch(() => undefined);
+  const outcome = await withinCall(ended, patience, vaultRequest.path, timers).catch(() => undefined);
   if (outcome === "timeout") retire();
   if (outcome !== undefined && outcome !== "unreachable") return await first;
   retire();
@@ -110,8 +112,8 @@ async function sendOnOld<T>(send: Send<T>, attempt: Attempt): Promise<T> {
   return await Promise.race([second, first.catch(async () => await second)]);
 }
 
-async function outcomeOf(answer: Promise<unknown>): Promise<FailureReason | "answered"> {
-  return await answer.then(
+async function outcomeOf(response: Promise<unknown>): Promise<FailureReason | "answered"> {
+  return await response.then(
     () => "answered" as const,
     (error: unknown) => toFailure(error).reason,
   );

@@ -115,7 +115,7 @@ function readCertificate(socket: TLSSocket, expected: string): ListenerCertifica
   };
 }
 
-/** Node quotes a name with unusual characters. No client asks for such a name, so it is left out. */
+/** Node quotes a name with unusual characters. No client requests such a name, so it is left out. */
 function namesOf({ subjectaltname = "" }: DetailedPeerCertificate): readonly string[] {
   const names = subjectaltname
     .split(", ")

@@ -106,7 +106,7 @@ export function createLiveNodes({
   };
 }
 
-/** Nodes that a caller asked for while discovery did not list them. They are forgotten when the list changes. */
+/** Nodes that a caller requested while discovery did not list them. They are forgotten when the list changes. */
 function createRecalledNodes(discovery: LiveNodesOptions["discovery"], open: (at: NodeAddress) => Open) {
   const opened = new Map<string, Open>();
   return {

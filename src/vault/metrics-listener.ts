@@ -14,15 +14,15 @@ export function metricsAddressOf(
 
 /**
  * Reads Vault's own metrics from a listener that needs no token, and never sends one there. A call that has no token
- * anyway stays at the API address: with it, `doctor` asks whether that listener is open too.
+ * anyway stays at the API address: with it, `doctor` checks whether that listener is open too.
  */
 export function withMetricsListener(api: VaultTransport, listener: VaultTransport): VaultTransport {
   return {
     ...api,
-    stream: async (asked) =>
-      asked.path === sysMetrics.path && asked.token !== "none"
-        ? await listener.stream({ ...asked, token: "none" })
-        : await api.stream(asked),
+    stream: async (request) =>
+      request.path === sysMetrics.path && request.token !== "none"
+        ? await listener.stream({ ...request, token: "none" })
+        : await api.stream(request),
     close: async (when) => void (await Promise.all([api.close(when), listener.close(when)])),
   };
 }

@@ -11,9 +11,9 @@ export function createMissingTransport(
   const fail = async ({
     method = "GET",
     path,
-    asks,
+    isQuery,
   }: Partial<VaultRequest> & { readonly path: string }): Promise<never> => {
-    const call = { method, path, nodeName: name, address, ...(asks === undefined ? {} : { asks }) };
+    const call = { method, path, nodeName: name, address, ...(isQuery === undefined ? {} : { isQuery }) };
     // The node may be back and well, so this must not count as its silence.
     const unknown = {
       why: "its address is not known, because discovery fails",

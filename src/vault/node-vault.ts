@@ -5,7 +5,7 @@ import { send, type WireRequest, type WireResponse } from "../lib/wire/send.ts";
 /** What node-vault passes on to its HTTP layer unread. `search` is empty, or begins with `?`. */
 type RequestOptions = Omit<WireRequest, "url"> & { readonly search: string; readonly dispatcher: Dispatcher };
 
-/** Makes a call to a path below `/v1/`, and answers with any status code. */
+/** Makes a call to a path below `/v1/`, and returns the response with any status code. */
 export type NodeVault = (path: string, options: RequestOptions) => Promise<WireResponse>;
 
 type Schema = { readonly req?: { readonly properties?: object } };
@@ -15,7 +15,7 @@ type Command = (values: object) => Promise<unknown>;
 /**
  * node-vault makes every plain call, with `send` as its HTTP layer: its own follows redirects with the token, cannot be
  * aborted and has no timeouts. Also switched off are:
- * - its answer handler, which loses the status code of `sys/health` and refuses a 202;
+ * - its response handler, which loses the status code of `sys/health` and refuses a 202;
  * - token, namespace and path prefix from the environment, and the logging of bodies when DEBUG is set;
  * - its schemas, which drop the fields of newer servers: a body is sent exactly as it was approved.
  */
@@ -35,11 +35,11 @@ export async function openNodeVault(endpoint: string): Promise<NodeVault> {
   const find = commandFinder(client.commands);
   return async (path, requestOptions) => {
     const found = find(requestOptions.method, path);
-    const answer =
+    const response =
       found === undefined
         ? client.request({ ...requestOptions, path: `/${path}` })
         : (Reflect.get(client, found.name) as Command)({ ...found.values, requestOptions });
-    return (await answer) as WireResponse;
+    return (await response) as WireResponse;
   };
 }
 

@@ -1,4 +1,4 @@
-import { parseAnswer, type CallOptions, type ListenerProbe, type VaultStream, type VaultTransport } from "./call.ts";
+import { parseResponse, type CallOptions, type ListenerProbe, type VaultStream, type VaultTransport } from "./call.ts";
 import type { Change, Endpoint, StreamedEndpoint } from "./endpoint.ts";
 import { readSysHealth, readSysLeader, type SeenServing, type SysHealth, type SysLeader } from "./endpoints/health.ts";
 import { irrevocableLeases, type IrrevocableLeases } from "./endpoints/leases.ts";
@@ -31,10 +31,10 @@ export type VaultNode = {
   readonly irrevocableLeases: (options?: CallOptions) => Promise<IrrevocableLeases>;
   /** Connects and inspects the certificate. Sends nothing and never throws: the other calls report why they fail. */
   readonly probeListener: (options?: CallOptions) => Promise<ListenerProbe>;
-  /** What the token for actions may do on these paths; undefined if it may not ask, `denied` if it is not valid. */
+  /** What the token for actions may do on these paths; undefined if it may not query that, `denied` if it is not valid. */
   readonly operateCapabilities: (paths: readonly string[], options?: CallOptions) => Promise<Capabilities | undefined>;
 
-  // THESE THREE NEED AN APPROVAL. They send the token for actions, and `guardCluster` asks before each of them.
+  // THESE THREE NEED AN APPROVAL. They send the token for actions, and `guardCluster` checks each of them.
   readonly change: <T>(change: Change<T>, options?: CallOptions) => Promise<T>;
   /** Not a `Change`, because it retries. */
   readonly seal: (options?: CallOptions) => Promise<void>;
@@ -45,17 +45,22 @@ export type VaultNode = {
 export function createVaultNode(transport: VaultTransport, raftNodeId: string, pod?: string): VaultNode {
   const seen: SeenServing = { since: undefined };
 
-  const read: VaultNode["read"] = async ({ answer, question, pace: _pace, ...request }, options) => {
+  const read: VaultNode["read"] = async ({ response: answer, question, pace: _pace, ...request }, options) => {
     const verb =
-      question === undefined ? ({ method: "GET" } as const) : ({ method: "POST", body: question, asks: true } as const);
+      question === undefined
+        ? ({ method: "GET" } as const)
+        : ({ method: "POST", body: question, isQuery: true } as const);
     const response = await transport.request({ ...options, ...request, ...verb });
-    return parseAnswer(transport, request.path, answer, response);
+    return parseResponse(transport, request.path, answer, response);
   };
 
-  const change = async <T>({ answer, timeoutMs, ...request }: Change<T>, options?: CallOptions): Promise<T> => {
+  const change = async <T>(
+    { response: answer, timeoutMs, ...request }: Change<T>,
+    options?: CallOptions,
+  ): Promise<T> => {
     const usualTime = timeoutMs === undefined ? {} : { timeoutMs };
     const response = await transport.request({ ...usualTime, ...options, ...request, token: "operate" });
-    return answer === undefined ? (undefined as T) : parseAnswer(transport, request.path, answer, response);
+    return answer === undefined ? (undefined as T) : parseResponse(transport, request.path, answer, response);
   };
 
   return {

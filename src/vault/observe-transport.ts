@@ -7,7 +7,7 @@ export type ObservedCall = Pick<VaultRequest, "method" | "path" | "query"> & {
   readonly hasToken: boolean;
 };
 
-/** `statusCode` is undefined if no answer came; `bytes` is the size of the body. */
+/** `statusCode` is undefined if no response came; `bytes` is the size of the body. */
 export type CallEnd = {
   readonly statusCode: number | undefined;
   readonly bytes: number | undefined;
@@ -30,7 +30,7 @@ export function observeTransport(transport: VaultTransport, observe: ObserveCall
     ...transport,
     request: async (request) => {
       const end = begin(request);
-      return await ended(transport.request(request), end, endOfAnswer);
+      return await ended(transport.request(request), end, endOfResponse);
     },
     stream: async (request) => {
       const end = begin({ ...request, method: "GET" });
@@ -42,18 +42,18 @@ export function observeTransport(transport: VaultTransport, observe: ObserveCall
 
 type End = ReturnType<ObserveCall>;
 
-async function ended<T>(call: Promise<T>, end: End, endOf?: (answer: T) => CallEnd): Promise<T> {
+async function ended<T>(call: Promise<T>, end: End, endOf?: (response: T) => CallEnd): Promise<T> {
   try {
-    const answer = await call;
-    if (endOf !== undefined) end(endOf(answer));
-    return answer;
+    const response = await call;
+    if (endOf !== undefined) end(endOf(response));
+    return response;
   } catch (error) {
     end({ statusCode: statusCodeOf(error), bytes: undefined, failure: toFailure(error) });
     throw error;
   }
 }
 
-function endOfAnswer({ statusCode, text }: VaultResponse): CallEnd {
+function endOfResponse({ statusCode, text }: VaultResponse): CallEnd {
   return { statusCode, bytes: Buffer.byteLength(text), failure: undefined };
 }
 

@@ -21,7 +21,7 @@ const LONGEST_WAIT_MS = 3000;
 /** After this long without a refusal, reads are no longer slowed down. */
 const CALM_MS = 3_600_000;
 
-type Asked = Pick<VaultRequest, "path" | "query" | "signal" | "token" | "asks" | "timeoutMs"> & {
+type ThrottledRequest = Pick<VaultRequest, "path" | "query" | "signal" | "token" | "isQuery" | "timeoutMs"> & {
   readonly method: VaultRequest["method"];
 };
 
@@ -34,8 +34,8 @@ type Pace = {
   /** The gap is not halved below this: a shorter one was tried and hit the limit. */
   readonly leastMs: number;
   nextAt: Timestamp;
-  /** When the node first answered again after the refusal. */
-  answeredAt: Timestamp | undefined;
+  /** When the node first responded again after the refusal. */
+  respondedAt: Timestamp | undefined;
 };
 
 /**
@@ -50,29 +50,29 @@ export function respectRateLimits(
   const paces = new Map<string, Pace>();
   const { clock } = time;
 
-  const turn = async (asked: Asked): Promise<void> => {
-    const mount = mountOf(asked.path);
+  const turn = async (request: ThrottledRequest): Promise<void> => {
+    const mount = mountOf(request.path);
     const pace = paces.get(mount);
     if (pace === undefined) return;
     const now = clock.now();
     if (now - pace.refusedAt >= CALM_MS) return void paces.delete(mount);
-    if (now < pace.pausedUntil) throw notAsked(transport, asked, pace.pausedUntil - now);
-    const waitMs = takeTurn(pace, asked, now);
-    if (waitMs === undefined) throw notAsked(transport, asked, pace.nextAt - now);
-    if (waitMs > 0) await wait(waitMs, time.timers, asked.signal);
+    if (now < pace.pausedUntil) throw throttledFailure(transport, request, pace.pausedUntil - now);
+    const waitMs = takeTurn(pace, request, now);
+    if (waitMs === undefined) throw throttledFailure(transport, request, pace.nextAt - now);
+    if (waitMs > 0) await wait(waitMs, time.timers, request.signal);
     const { pausedUntil = 0 } = paces.get(mount) ?? {};
-    if (clock.now() < pausedUntil) throw notAsked(transport, asked, pausedUntil - clock.now());
+    if (clock.now() < pausedUntil) throw throttledFailure(transport, request, pausedUntil - clock.now());
   };
-  const paced = async <T>(asked: Asked, ask: () => Promise<T>): Promise<T> => {
-    const isRead = (asked.method === "GET" || asked.asks === true) && asked.token !== "operate";
-    if (!isRead || EXEMPT.includes(asked.path)) return await ask();
-    await turn(asked);
-    const mount = mountOf(asked.path);
+  const paced = async <T>(request: ThrottledRequest, send: () => Promise<T>): Promise<T> => {
+    const isRead = (request.method === "GET" || request.isQuery === true) && request.token !== "operate";
+    if (!isRead || EXEMPT.includes(request.path)) return await send();
+    await turn(request);
+    const mount = mountOf(request.path);
     const before = paces.get(mount);
     try {
-      const answer = await ask();
-      if (before !== undefined) before.answeredAt ??= clock.now();
-      return answer;
+      const response = await send();
+      if (before !== undefined) before.respondedAt ??= clock.now();
+      return response;
     } catch (error) {
       // Reads that were sent together are refused together, and count as one refusal.
       const isNews = paces.get(mount) === before;
@@ -97,7 +97,7 @@ function mountOf(path: string): string {
  * Reserves a place in the queue and returns the wait. If that would be too long, reserves nothing and returns
  * undefined.
  */
-function takeTurn(pace: Pace, { token, timeoutMs }: Asked, now: Timestamp): number | undefined {
+function takeTurn(pace: Pace, { token, timeoutMs }: ThrottledRequest, now: Timestamp): number | undefined {
   // Reads without a token go first: they find the leader, and all other reads wait for that.
   const at = token === "none" ? now : Math.max(now, pace.nextAt);
   if (timeoutMs !== undefined && at - now > Math.min(timeoutMs, LONGEST_WAIT_MS)) return undefined;
@@ -105,17 +105,17 @@ function takeTurn(pace: Pace, { token, timeoutMs }: Asked, now: Timestamp): numb
   return at - now;
 }
 
-function spacingAt({ spacingMs, leastMs, answeredAt }: Pace, now: Timestamp): number {
-  const halvings = Math.floor(Math.max(0, now - (answeredAt ?? now)) / EASE_MS);
+function spacingAt({ spacingMs, leastMs, respondedAt }: Pace, now: Timestamp): number {
+  const halvings = Math.floor(Math.max(0, now - (respondedAt ?? now)) / EASE_MS);
   return Math.max(leastMs, Math.floor(spacingMs / 2 ** halvings));
 }
 
 function slower(before: Pace | undefined, now: Timestamp, retryAfter: number | undefined): Pace {
-  const isStillShut = before !== undefined && before.answeredAt === undefined;
+  const isStillShut = before !== undefined && before.respondedAt === undefined;
   const pauseMs = isStillShut ? Math.min(PAUSE_MS.longest, before.pauseMs * 2) : PAUSE_MS.first;
   const pausedUntil = now + (retryAfter ?? pauseMs);
   const { spacingMs, leastMs } = isStillShut ? before : wider(before, now);
-  return { refusedAt: now, pausedUntil, pauseMs, spacingMs, leastMs, nextAt: pausedUntil, answeredAt: undefined };
+  return { refusedAt: now, pausedUntil, pauseMs, spacingMs, leastMs, nextAt: pausedUntil, respondedAt: undefined };
 }
 
 function wider(before: Pace | undefined, now: Timestamp): Pick<Pace, "spacingMs" | "leastMs"> {
@@ -132,9 +132,13 @@ function retryAfterMs({ cause }: FailureError): number | undefined {
   return Number.isNaN(seconds) ? undefined : seconds * 1000;
 }
 
-function notAsked({ nodeName, address }: VaultTransport, asked: Asked, milliseconds: number): FailureError {
-  const { method, path, query, asks } = asked;
-  const call: Call = { method, path, nodeName, address, ...(query && { query }), ...(asks && { asks }) };
+function throttledFailure(
+  { nodeName, address }: VaultTransport,
+  request: ThrottledRequest,
+  milliseconds: number,
+): FailureError {
+  const { method, path, query, isQuery } = request;
+  const call: Call = { method, path, nodeName, address, ...(query && { query }), ...(isQuery && { isQuery }) };
   return callFailure(call, {
     reason: "rate-limited",
     retryable: true,

@@ -1,5 +1,5 @@
 import type { LookupAddress } from "node:dns";
-import { lookup as ask } from "node:dns/promises";
+import { lookup as dnsLookup } from "node:dns/promises";
 import type { LookupFunction } from "node:net";
 import { callbackify } from "node:util";
 import type { Clock, Timers, Timestamp } from "../lib/clock.ts";
@@ -8,14 +8,14 @@ import { realTimers } from "../lib/wire/real-timers.ts";
 
 type LookupWorld = Timers & Clock & { readonly addresses: (host: string) => Promise<readonly LookupAddress[]> };
 
-/** A working resolver has answered by then. */
+/** A working resolver has responded by then. */
 const LATE_AFTER_MS = 300;
 
-/** How long a cached address may stand in for a late answer: it may be given to another machine later. */
+/** How long a cached address may stand in for a late response: it may be given to another machine later. */
 const KNOWN_FOR_MS = 600_000;
 
 const machine: LookupWorld = {
-  addresses: async (host) => await ask(host, { all: true }),
+  addresses: async (host) => await dnsLookup(host, { all: true }),
   now: () => performance.now(),
   ...realTimers,
 };
@@ -23,31 +23,31 @@ const machine: LookupWorld = {
 type Known = { readonly addresses: readonly LookupAddress[]; readonly at: Timestamp };
 
 /**
- * A DNS lookup for sockets that has at most one query per name running, and uses the last addresses if the answer is
+ * A DNS lookup for sockets that has at most one query per name running, and uses the last addresses if the response is
  * late. Node has two threads for all lookups and cannot cancel one, so a name with a dead DNS server would otherwise
  * block the names of every other cluster.
  */
 export function createSharedLookup(world: LookupWorld = machine): LookupFunction {
-  const asking = new Map<string, Promise<readonly LookupAddress[]>>();
+  const inFlight = new Map<string, Promise<readonly LookupAddress[]>>();
   const known = new Map<string, Known>();
-  const askOnce = (host: string): Promise<readonly LookupAddress[]> => {
-    const answer =
-      asking.get(host) ??
+  const lookUpOnce = (host: string): Promise<readonly LookupAddress[]> => {
+    const response =
+      inFlight.get(host) ??
       world
         .addresses(host)
         .then((addresses) => {
           known.set(host, { addresses, at: world.now() });
           return addresses;
         })
-        .finally(() => asking.delete(host));
-    asking.set(host, answer);
-    return answer;
+        .finally(() => inFlight.delete(host));
+    inFlight.set(host, response);
+    return response;
   };
   const find = async (host: string): Promise<readonly LookupAddress[]> => {
-    const answer = askOnce(host);
+    const response = lookUpOnce(host);
     const last = known.get(host);
-    if (last === undefined || world.now() - last.at > KNOWN_FOR_MS) return await answer;
-    return await withDeadline(answer, { timers: world, timeoutMs: LATE_AFTER_MS }, () => last.addresses);
+    if (last === undefined || world.now() - last.at > KNOWN_FOR_MS) return await response;
+    return await withDeadline(response, { timers: world, timeoutMs: LATE_AFTER_MS }, () => last.addresses);
   };
   const findFor = callbackify(find);
   return (host, { all = false }, callback) => {

@@ -9,10 +9,10 @@ export type Locate = (explain: (namespaces: NonNullable<Call["namespaces"]>) => 
 
 type TokenNamespaces = {
   /** Throws the earlier refusal if this token can never make the request, which spares the audit log a denial per scrape. */
-  readonly of: (asked: VaultRequest, token: Secret | undefined, namespace: string) => Locate | undefined;
+  readonly of: (vaultRequest: VaultRequest, token: Secret | undefined, namespace: string) => Locate | undefined;
   /** Sends a request again in the token's namespace, if the root namespace denied it and that one may be administrative. */
   readonly withAdminFallback: <T>(
-    asked: Pick<VaultRequest, "path" | "token">,
+    vaultRequest: Pick<VaultRequest, "path" | "token">,
     send: (namespace?: string) => Promise<T>,
   ) => Promise<T>;
 };
@@ -36,22 +36,22 @@ export function createTokenNamespaces(
   if (namespacePath(ofCluster) === "") return undefined;
   const byPurpose = new Map<string, Held>();
   return {
-    of: (asked, token, request) => {
+    of: (vaultRequest, token, request) => {
       if (token === undefined) return undefined;
       // A minted token may not look itself up, and may have only one use.
-      if (typeof asked.token !== "string") return async (explain) => explain({ request, token: undefined });
-      const last = byPurpose.get(asked.token);
+      if (typeof vaultRequest.token !== "string") return async (explain) => explain({ request, token: undefined });
+      const last = byPurpose.get(vaultRequest.token);
       const held: Held = last?.token.reveal() === token.reveal() ? last : { token, refusals: new Map() };
-      byPurpose.set(asked.token, held);
-      const key = `${asked.method} ${request}${asked.path}`;
+      byPurpose.set(vaultRequest.token, held);
+      const key = `${vaultRequest.method} ${request}${vaultRequest.path}`;
       const refusal = held.refusals.get(key);
       if (refusal !== undefined) throw refusal;
       return async (explain) => {
-        const home = await (held.home ??= lookUp(send, { ...asked, token }));
+        const home = await (held.home ??= lookUp(send, { ...vaultRequest, token }));
         if (home === undefined) held.home = undefined;
         const failure = explain({ request, token: home });
         // A listener can be opened for metrics at any time.
-        if (failure.namespace === "root-only" && asked.path !== sysMetrics.path) held.refusals.set(key, failure);
+        if (failure.namespace === "root-only" && vaultRequest.path !== sysMetrics.path) held.refusals.set(key, failure);
         return failure;
       };
     },
@@ -88,5 +88,5 @@ async function lookUp(
 ): Promise<string | undefined> {
   const limits = { ...(signal === undefined ? {} : { signal }), ...(timeoutMs === undefined ? {} : { timeoutMs }) };
   const response = await send({ ...limits, method: "GET", path: ownNamespace.path, token }).catch(() => undefined);
-  return ownNamespace.answer.safeParse(response?.body).data;
+  return ownNamespace.response.safeParse(response?.body).data;
 }

@@ -6,7 +6,7 @@ import type { Logger } from "../lib/logger.ts";
 import { Secret } from "../lib/secret.ts";
 import type { ConnectOptions, Dispatcher } from "../lib/wire/dispatcher.ts";
 import { openStream, type WireRequest } from "../lib/wire/send.ts";
-import { answerFailure, errorText } from "./answer-failure.ts";
+import { responseFailure, errorText } from "./response-failure.ts";
 import {
   callFailure,
   type Call,
@@ -26,7 +26,7 @@ import { createTokenNamespaces, type Locate } from "./token-namespaces.ts";
 
 const CONNECT_MS = 2000;
 const RESPONSE_MS = 5000;
-/** A hundred times the largest ordinary answer (raft configuration, mounts). */
+/** A hundred times the largest ordinary response (raft configuration, mounts). */
 const MAX_BYTES = 4 * 1024 * 1024;
 
 /** Vault's errors are far shorter; anything longer is the page of a proxy or another server. */
@@ -52,44 +52,49 @@ export function createVaultTransport(options: TransportOptions): VaultTransport 
   const connectMs = options.timeouts?.connectMs ?? CONNECT_MS;
   const { dispatcher, ...connections } = createConnections(options, connectMs);
   let client: Promise<NodeVault> | undefined;
-  const homes = createTokenNamespaces(options.namespace, async (asked) => await request(asked));
+  const homes = createTokenNamespaces(options.namespace, async (vaultRequest) => await request(vaultRequest));
 
-  const prepare = async (asked: VaultRequest, admin: string | undefined): Promise<Prepared> => {
-    const { method, path, query, asks, ifRefused } = asked;
-    const of = { ...(query === undefined ? {} : { query }), ...(asks === undefined ? {} : { asks }) };
+  const prepare = async (vaultRequest: VaultRequest, admin: string | undefined): Promise<Prepared> => {
+    const { method, path, query, isQuery, ifRefused } = vaultRequest;
+    const of = { ...(query === undefined ? {} : { query }), ...(isQuery === undefined ? {} : { isQuery }) };
     const known: Call = { method, path, nodeName: name, address, ...of, ...(ifRefused && { ifRefused }) };
     const limits: Limits = {
       connectMs,
-      timeoutMs: asked.timeoutMs ?? options.timeouts?.responseMs ?? RESPONSE_MS,
-      maxBytes: asked.maxBytes ?? options.maxBytes ?? MAX_BYTES,
+      timeoutMs: vaultRequest.timeoutMs ?? options.timeouts?.responseMs ?? RESPONSE_MS,
+      maxBytes: vaultRequest.maxBytes ?? options.maxBytes ?? MAX_BYTES,
     };
-    const token = await callToken(known, { ...asked, timeoutMs: limits.timeoutMs }, options.tokens);
-    const namespace = admin ?? requestNamespace(asked, options.namespace);
-    const headers = headersOf(asked, token, namespace);
-    const refuse = refusalOf(known, token, homes?.of(asked, token?.token, namespacePath(namespace)));
-    const signal = asked.signal === undefined ? {} : { signal: asked.signal };
+    const token = await callToken(known, { ...vaultRequest, timeoutMs: limits.timeoutMs }, options.tokens);
+    const namespace = admin ?? requestNamespace(vaultRequest, options.namespace);
+    const headers = headersOf(vaultRequest, token, namespace);
+    const refuse = refusalOf(known, token, homes?.of(vaultRequest, token?.token, namespacePath(namespace)));
+    const signal = vaultRequest.signal === undefined ? {} : { signal: vaultRequest.signal };
     return { known, limits, refuse, wire: { method, headers, ...limits, ...signal } };
   };
 
-  const request = async (asked: VaultRequest, admin?: string): Promise<VaultResponse> => {
-    const { known, limits, refuse, wire } = await prepare(asked, admin);
-    const body = asked.body === undefined ? {} : { body: JSON.stringify(asked.body) };
+  const request = async (vaultRequest: VaultRequest, admin?: string): Promise<VaultResponse> => {
+    const { known, limits, refuse, wire } = await prepare(vaultRequest, admin);
+    const body = vaultRequest.body === undefined ? {} : { body: JSON.stringify(vaultRequest.body) };
     try {
       const vault = await (client ??= openNodeVault(apiBaseOf(address)));
-      const sent = { ...wire, ...body, search: searchOf(asked), dispatcher: await dispatcher(asked.certificate) };
-      const answer = await vault(asked.path, sent);
-      const response = { ...answer, body: parseBody(answer.text) };
-      if (isAnswer(asked, response)) return response;
+      const sent = {
+        ...wire,
+        ...body,
+        search: searchOf(vaultRequest),
+        dispatcher: await dispatcher(vaultRequest.certificate),
+      };
+      const result = await vault(vaultRequest.path, sent);
+      const response = { ...result, body: parseBody(result.text) };
+      if (isAcceptedResponse(vaultRequest, response)) return response;
       throw await refuse(response);
     } catch (error) {
       throw connectionFailure(known, limits, error);
     }
   };
 
-  const stream = async (asked: Omit<VaultRequest, "method">, admin?: string): Promise<VaultStream> => {
-    const { known, limits, refuse, wire } = await prepare({ ...asked, method: "GET" }, admin);
-    // node-vault knows only whole answers.
-    const url = `${apiBaseOf(address)}/v1/${asked.path}${searchOf(asked)}`;
+  const stream = async (vaultRequest: Omit<VaultRequest, "method">, admin?: string): Promise<VaultStream> => {
+    const { known, limits, refuse, wire } = await prepare({ ...vaultRequest, method: "GET" }, admin);
+    // node-vault cannot stream a response.
+    const url = `${apiBaseOf(address)}/v1/${vaultRequest.path}${searchOf(vaultRequest)}`;
     try {
       const { statusCode, headers, body } = await openStream(await dispatcher(), { ...wire, url });
       if (statusCode >= 200 && statusCode < 300) return { headers, body: explained(body, known, limits) };
@@ -111,11 +116,12 @@ export function createVaultTransport(options: TransportOptions): VaultTransport 
 
 function withFallback<R extends Pick<VaultRequest, "path" | "token">, T>(
   homes: ReturnType<typeof createTokenNamespaces>,
-  send: (asked: R, admin?: string) => Promise<T>,
-): (asked: R) => Promise<T> {
+  send: (vaultRequest: R, admin?: string) => Promise<T>,
+): (vaultRequest: R) => Promise<T> {
   return homes === undefined
     ? send
-    : async (asked) => await homes.withAdminFallback(asked, async (admin) => await send(asked, admin));
+    : async (vaultRequest) =>
+        await homes.withAdminFallback(vaultRequest, async (admin) => await send(vaultRequest, admin));
 }
 
 type Connections = Pick<VaultTransport, "probeListener" | "close"> & {
@@ -183,8 +189,8 @@ const NOT_IN_NAMESPACE = /unsupported path|unavailable in namespaces|only availa
 /** A 403 means either a missing policy rule or a dead token. The token's source finds out which. */
 function refusalOf(known: Call, token: CallToken | undefined, locate: Locate | undefined): Prepared["refuse"] {
   return async (response) => {
-    if (token === undefined) return answerFailure({ ...known, tokenFree: true }, response);
-    const explain = (call: Call): FailureError => answerFailure(call, withoutToken(response, token.token.reveal()));
+    if (token === undefined) return responseFailure({ ...known, tokenFree: true }, response);
+    const explain = (call: Call): FailureError => responseFailure(call, withoutToken(response, token.token.reveal()));
     if (isAdministrative(known.path) && NOT_IN_NAMESPACE.test(response.text) && locate !== undefined)
       return new FailureError({ ...toFailure(explain(known)), namespace: "root-only" });
     if (response.statusCode !== 403) return explain(known);
@@ -250,7 +256,7 @@ function searchOf({ query }: Pick<VaultRequest, "query">): string {
 /**
  * An accepted status code counts only without `errors`: with them, a 429 on `sys/health` is a quota and not a standby.
  */
-function isAnswer({ accept }: VaultRequest, { statusCode, body }: VaultResponse): boolean {
+function isAcceptedResponse({ accept }: VaultRequest, { statusCode, body }: VaultResponse): boolean {
   if (statusCode >= 200 && statusCode < 300) return true;
   return accept?.includes(statusCode) === true && errorText(body) === undefined;
 }
@@ -265,13 +271,13 @@ export type Tokens = { readonly read?: TokenSource; readonly operate?: TokenSour
 type CallToken = { readonly token: Secret; readonly denied: () => void };
 
 /** Undefined for a call without a token. Throws `denied` if the needed token is not available. */
-async function callToken(call: Call, asked: VaultRequest, tokens: Tokens): Promise<CallToken | undefined> {
-  const { token: kind } = asked;
+async function callToken(call: Call, vaultRequest: VaultRequest, tokens: Tokens): Promise<CallToken | undefined> {
+  const { token: kind } = vaultRequest;
   if (kind === "none") return undefined;
   if (kind instanceof Secret) return { token: kind, denied: () => {} };
   const source = tokens[kind];
   if (source === undefined) throw unconfigured(call, kind);
-  const token = await source.read(asked);
+  const token = await source.read(vaultRequest);
   return { token, denied: () => source.denied?.(token) };
 }
 

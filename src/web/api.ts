@@ -13,7 +13,7 @@ import { looksLikeSession } from "../people/identity/sessions.ts";
 import type { Offer } from "../runbook/request/read-request.ts";
 import type { RunEvent } from "../runs/engine/events.ts";
 import { viewRun } from "../runs/engine/view.ts";
-import type { RunAnswer } from "../runs/runner/ports.ts";
+import type { RunResponse } from "../runs/runner/ports.ts";
 import { readRequest } from "./requests.ts";
 import type { WebOptions } from "./routes/web.ts";
 import { redactTexts, shownRun } from "./shown-run.ts";
@@ -71,7 +71,7 @@ export function createApiRouter(options: ApiOptions): Router {
   });
   addRunRoutes(router, options);
   router.use((_request, response) => refuse(response, 404, "there is no such address in the API"));
-  router.use(answerFailure);
+  router.use(handleFailure);
   return router;
 }
 
@@ -102,12 +102,12 @@ function offerOf({ catalog, clusters, leftOut }: ApiOptions): Offer {
 function addRunRoutes(router: Router, { signIn, runs, events, exportRun }: ApiOptions): void {
   const asViewer =
     (
-      answer: (request: Request<{ id: string }>, response: Response, by: Actor) => Promise<unknown>,
+      handle: (request: Request<{ id: string }>, response: Response, by: Actor) => Promise<unknown>,
     ): RequestHandler<{ id: string }> =>
     async (request, response) => {
       const by = await identify(signIn, request);
       const why = whyNot(by, { verb: "see runs", role: "viewer" });
-      if (why === undefined) await answer(request, response, by);
+      if (why === undefined) await handle(request, response, by);
       else refuse(response, 403, why);
     };
   router.get(
@@ -121,7 +121,7 @@ function addRunRoutes(router: Router, { signIn, runs, events, exportRun }: ApiOp
     asViewer(async ({ body }, response, by) => {
       const { data } = Start.safeParse(body);
       if (data === undefined) return refuse(response, 400, "the request needs a runbook, and inputs that are texts");
-      return answer(response, await signIn.runs.start({ ...data, by, origin: { surface: "cli" } }));
+      return sendResult(response, await signIn.runs.start({ ...data, by, origin: { surface: "cli" } }));
     }),
   );
   router.get(
@@ -137,9 +137,9 @@ function addRunRoutes(router: Router, { signIn, runs, events, exportRun }: ApiOp
     "/runs/:id",
     asViewer(async ({ params: { id }, body }, response, by) => {
       const request = await readRequest(body, { ...signIn, runId: id, by });
-      return answer(
+      return sendResult(
         response,
-        typeof request === "string" ? { ok: false, code: "inputs", why: request } : await signIn.runs.ask(request),
+        typeof request === "string" ? { ok: false, code: "inputs", why: request } : await signIn.runs.request(request),
       );
     }),
   );
@@ -174,7 +174,7 @@ function requireToken(request: Request) {
   });
 }
 
-function answer(response: Response, result: RunAnswer): void {
+function sendResult(response: Response, result: RunResponse): void {
   response.status(result.ok ? 200 : 409).json(result.ok ? result : { ...result, why: redact(result.why) });
 }
 
@@ -188,7 +188,7 @@ function refuseUnknownRun(response: Response): void {
   response.status(404).json({ error: "there is no such run", code: "no-such-run" });
 }
 
-export const answerFailure: ErrorRequestHandler = (error: unknown, _request, response, next) => {
+export const handleFailure: ErrorRequestHandler = (error: unknown, _request, response, next) => {
   if (response.headersSent || !(error instanceof FailureError)) next(error);
   else refuse(response, error.retryable || !["denied", "refused"].includes(error.reason) ? 503 : 401, error.message);
 };

@@ -13,7 +13,7 @@ import type { Sources } from "./sources.ts";
 const AGAIN_MS = 30_000;
 const COLLECT_MS = 3600;
 
-/** A page waits no longer for new numbers. It shows the earlier ones with their time, and a live page asks again. */
+/** A page waits no longer for new numbers. It shows the earlier ones with their time, and a live page polls again. */
 const PATIENCE_MS = 150;
 
 type MeasureOptions = {

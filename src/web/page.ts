@@ -33,7 +33,7 @@ export function sendPage(response: Response, page: Page): void {
     .set(HEADERS)
     .type("html")
     .vary("Accept-Encoding");
-  // Compression can betray a secret that stands beside foreign text. Only answers to forms hold one.
+  // Compression can leak a secret that appears next to untrusted text. Only responses to forms contain one.
   if (response.req.method !== "GET" || response.req.acceptsEncodings("gzip") === false) response.send(text);
   else response.set("Content-Encoding", "gzip").send(gzipSync(text));
 }

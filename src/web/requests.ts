@@ -19,10 +19,10 @@ const TARGET = { step: Id, prompt: Id.exactOptional() };
 const Reason = Text.refine((text) => text !== "", "is empty");
 
 /**
- * What a person may ask of a run over the network, by a form or by the API. It does not say who asks: the server knows
- * that. An approval MUST name the plan that the person saw.
+ * A request to a run, sent by a form or through the API. It does not name the sender: the server knows that. An
+ * approval MUST name the plan that the person saw.
  */
-const Asked = z.discriminatedUnion("type", [
+const RunRequestBody = z.discriminatedUnion("type", [
   z.object({
     type: z.literal("approve"),
     gateId: Id,
@@ -50,7 +50,7 @@ const Asked = z.discriminatedUnion("type", [
   }),
 ]);
 
-export type Asker = {
+export type RequestContext = {
   readonly runId: string;
   readonly by: Actor;
   /** Finds a person who may be put in charge of a run, or says why not. */
@@ -58,16 +58,19 @@ export type Asker = {
 };
 
 /** A string says what is wrong with the request, without repeating any of it. */
-export async function readRequest(body: unknown, { runId, by, findResponder }: Asker): Promise<RunRequest | string> {
-  const { data: asked, error } = Asked.safeParse(body);
-  if (asked === undefined) {
+export async function readRequest(
+  body: unknown,
+  { runId, by, findResponder }: RequestContext,
+): Promise<RunRequest | string> {
+  const { data: request, error } = RunRequestBody.safeParse(body);
+  if (request === undefined) {
     const [issue] = error.issues;
     const isOurs = issue?.code === "custom";
     return `the ${issue?.path.join(".") || "request"} ${isOurs ? issue.message : "is missing or has the wrong form"}`;
   }
-  if (asked.type === "attach") return { ...asked, text: asked.text, runId, by };
-  if (asked.type !== "assign") return { ...asked, runId, by };
-  const isSelf = asked.to === undefined || asked.to.id === by.id;
-  const to = isSelf ? { id: by.id, name: by.name } : await findResponder(asked.to?.id ?? "");
+  if (request.type === "attach") return { ...request, text: request.text, runId, by };
+  if (request.type !== "assign") return { ...request, runId, by };
+  const isSelf = request.to === undefined || request.to.id === by.id;
+  const to = isSelf ? { id: by.id, name: by.name } : await findResponder(request.to?.id ?? "");
   return typeof to === "string" ? to : { type: "assign", runId, by, to };
 }

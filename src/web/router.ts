@@ -6,7 +6,7 @@ import { limitPages } from "./limit.ts";
 import { sendPage } from "./page.ts";
 import { notNowPage } from "./pages/error-pages.ts";
 import { showOverview } from "./routes/overview.ts";
-import { answerRun, sendExport, showRun, showRunAsJson, showRuns } from "./routes/run.ts";
+import { handleRunForm, sendExport, showRun, showRunAsJson, showRuns } from "./routes/run.ts";
 import { showRunbook, startRun } from "./routes/runbook.ts";
 import { shownFailure, type Web, type WebOptions } from "./routes/web.ts";
 import { createSignInRouter } from "./sign-in/router.ts";
@@ -29,17 +29,17 @@ export function createWebRouter(options: WebOptions): Router {
   router.get("/runs/:id", showRun(web));
   if (signIn !== undefined) {
     router.post("/runbooks/:id", ...startRun(web, signIn));
-    router.post("/runs/:id", ...answerRun(web, signIn));
+    router.post("/runs/:id", ...handleRunForm(web, signIn));
     router.use("/sign-in", createSignInRouter({ signIn, clock, logger }));
   }
-  router.use(answerFailure(web));
+  router.use(handleFailure(web));
   return router;
 }
 
 /**
- * A `FailureError`, such as an unreachable store, is temporary and not the client's fault: answer 503 with the reason.
+ * A `FailureError`, such as an unreachable store, is temporary and not the client's fault: return 503 with the reason.
  */
-function answerFailure({ logger }: Web): ErrorRequestHandler {
+function handleFailure({ logger }: Web): ErrorRequestHandler {
   return (error: unknown, request, response, next) => {
     if (response.headersSent || !(error instanceof FailureError)) {
       next(error);

@@ -18,7 +18,7 @@ import type { SignInWorld } from "../web/sign-in-world.ts";
 import { holds } from "./night-world.ts";
 
 /*
- * P3 for every form of secret that sealwatch recognises: each goes through each input, and then all answers, the log,
+ * P3 for every form of secret that sealwatch recognises: each goes through each input, and then all responses, the log,
  * Slack, the metrics, the exports and the store's files are searched. canary.core.test.ts has sealwatch's own secrets.
  */
 const bytesOf = (name: string, length: number): Buffer =>
@@ -67,19 +67,19 @@ afterAll(async () => await world[Symbol.asyncDispose]());
 const INPUTS: Record<string, (canary: string) => Promise<readonly unknown[]>> = {
   "Slack's commands": async (canary) => {
     const texts = ["", "status ", "runbook ", "runbook sealed-node prod node=", "silence ", `note ${run.runId} `];
-    const answers = (): number => world.slack.ephemerals(PEOPLE.alice).length;
-    const wanted = answers() + texts.length;
+    const responses = (): number => world.slack.ephemerals(PEOPLE.alice).length;
+    const wanted = responses() + texts.length;
     for (const text of texts) await world.slack.as(PEOPLE.alice).slash("/vault", text + canary);
-    await waitFor("an answer to each command", async () => answers() >= wanted || undefined);
+    await waitFor("an answer to each command", async () => responses() >= wanted || undefined);
     return [];
   },
   "a form in Slack": async (canary) => {
     const bob = world.slack.as(PEOPLE.bob);
     await bob.click(await world.slack.waitForMessage((message) => holds(message, ACTIONS.reject)), ACTIONS.reject);
     const form = await world.slack.waitForView(PEOPLE.bob, VIEWS.rejectGate);
-    const answer = await bob.submit(form.id, { [BLOCKS.reason]: `because of ${canary}` });
+    const response = await bob.submit(form.id, { [BLOCKS.reason]: `because of ${canary}` });
     await bob.close(form.id);
-    return [answer];
+    return [response];
   },
   "a message in a run's thread": async (canary) => {
     const { threadTs = "" } = await world.slack.waitForMessage((message) => holds(message, ACTIONS.reject));
@@ -98,13 +98,13 @@ const INPUTS: Record<string, (canary: string) => Promise<readonly unknown[]>> = 
     };
     const alert = { status: "firing", labels, annotations, startsAt: new Date().toISOString(), generatorURL: canary };
     const group = { version: "4", groupKey: "canaries", status: "firing", receiver: canary, externalURL: canary };
-    const answer = await fetch(`${world.app.address}/alertmanager`, {
+    const response = await fetch(`${world.app.address}/alertmanager`, {
       method: "POST",
       headers: { authorization: `Bearer ${world.env.WEBHOOK}`, "content-type": "application/json" },
       body: JSON.stringify({ ...group, alerts: [{ ...alert, fingerprint: bytesOf(canary, 8).toString("hex") }] }),
     });
-    expect(answer.status).toBe(200);
-    return [await answer.text()];
+    expect(response.status).toBe(200);
+    return [await response.text()];
   },
   "the addresses of pages": async (canary) => {
     const paths = ["/runbooks/", "/runbooks/sealed-node?cluster=prod&node=", "/runs/", "/runs?q=", "/metrics?module="];
@@ -147,8 +147,10 @@ const INPUTS: Record<string, (canary: string) => Promise<readonly unknown[]>> = 
       dry_run: start,
       start_reading_run: { runbook: canary },
     });
-    const answers = calls.map(async ([name, input]) => await client.callTool({ name, arguments: input }).catch(String));
-    const heard = await Promise.all(answers);
+    const responses = calls.map(
+      async ([name, input]) => await client.callTool({ name, arguments: input }).catch(String),
+    );
+    const heard = await Promise.all(responses);
     await client.close();
     return heard;
   },
@@ -174,10 +176,10 @@ const INPUTS: Record<string, (canary: string) => Promise<readonly unknown[]>> = 
 
 describe("no form of secret", () => {
   it.each(Object.entries(INPUTS))("that is put into %s comes out anywhere", async (_input, send) => {
-    const answers: unknown[] = [];
-    for (const canary of CANARIES) answers.push(...(await send(canary)));
+    const responses: unknown[] = [];
+    for (const canary of CANARIES) responses.push(...(await send(canary)));
 
-    const places = { answers: JSON.stringify(answers), ...(await readOutputs()) };
+    const places = { answers: JSON.stringify(responses), ...(await readOutputs()) };
     expect(Object.entries(places).flatMap(([place, text]) => leaksIn(text).map((leak) => `${place}: ${leak}`))).toEqual(
       [],
     );
@@ -198,10 +200,10 @@ describe("no form of secret", () => {
       commands.push(["status", "--json", "--config", config]);
     }
 
-    const answers = await printedBy(commands, world.env);
+    const responses = await printedBy(commands, world.env);
 
-    expect(answers.filter((answer) => answer.includes("redacted"))).toHaveLength(CANARIES.length);
-    expect(leaksIn(answers.join(""))).toEqual([]);
+    expect(responses.filter((response) => response.includes("redacted"))).toHaveLength(CANARIES.length);
+    expect(leaksIn(responses.join(""))).toEqual([]);
   });
 
   it("could hide from this search, in JSON or in an address", () => {

@@ -151,12 +151,12 @@ async function post(address: string, token: string): Promise<number> {
     externalURL: "https://example.org",
     alerts: [alert],
   };
-  const answer = await fetch(`${address}/alertmanager`, {
+  const response = await fetch(`${address}/alertmanager`, {
     method: "POST",
     headers: { authorization: `Bearer ${token}`, "content-type": "application/json" },
     body: JSON.stringify(payload),
   });
-  return answer.status;
+  return response.status;
 }
 
 async function readPages(address: string): Promise<string> {

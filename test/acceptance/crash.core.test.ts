@@ -11,8 +11,8 @@ import { holds, PEOPLE, startSurroundings, type Surroundings } from "./night-wor
 import { serveProcess } from "./served-process.ts";
 
 /*
- * kill -9 between "attempted" and the answer of remove-peer, on a real cluster: a proxy before each node holds the call, once before the
- * server got it and once after it did it.
+ * kill -9 between "attempted" and the response to remove-peer, on a real cluster: a proxy before each node holds the
+ * call, once before the server got it and once after it did it.
  */
 jest.setTimeout(240_000);
 
@@ -107,8 +107,8 @@ async function approve(
   const hands = slack.as(PEOPLE[person]);
   await hands.click(message.ts, ACTIONS.confirmGate);
   const view = await slack.waitForView(PEOPLE[person], VIEWS.confirmGate);
-  const answer = await hands.submit(view.id, { [BLOCKS.phrase]: "prod" });
-  expect(answer.outcome).not.toBe("errors");
+  const response = await hands.submit(view.id, { [BLOCKS.phrase]: "prod" });
+  expect(response.outcome).not.toBe("errors");
 }
 
 /** What follows when the peer is removed. */

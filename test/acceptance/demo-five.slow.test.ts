@@ -21,9 +21,9 @@ let page: Page;
 
 async function press(...names: readonly string[]): Promise<void> {
   for (const name of names) {
-    const answered = page.waitForResponse(/demo\/press/u);
+    const responded = page.waitForResponse(/demo\/press/u);
     await page.getByRole("button", { name, exact: true }).click();
-    expect(await (await answered).text()).toBe("done");
+    expect(await (await responded).text()).toBe("done");
   }
 }
 
@@ -35,14 +35,14 @@ type Work = Readonly<Record<string, (node: string, run: OpenRun) => Promise<unkn
 async function act(run: OpenRun, work: Work): Promise<void> {
   const { phase, id: runId } = run;
   if (!("step" in phase)) return;
-  const { ask } = world.app.core.runs;
+  const { request } = world.app.core.runs;
   const common = { runId, step: phase.step, by: ALICE };
   const id = phase.step.split(".").at(-1) ?? "";
   if (phase.name === "stuck") throw new Error(`${phase.step}: ${phase.failure.message}`);
-  if (phase.name === "asking") await ask({ ...common, type: "answer", value: ANSWERS[id] ?? "no" });
+  if (phase.name === "asking") await request({ ...common, type: "answer", value: ANSWERS[id] ?? "no" });
   if (phase.name === "gate")
     for (const by of [actor("bob", "approver"), actor("carol", "approver")])
-      await ask({
+      await request({
         runId,
         by,
         type: "approve",
@@ -51,7 +51,7 @@ async function act(run: OpenRun, work: Work): Promise<void> {
         phrase: run.cluster,
       });
   if (phase.name !== "manual") return;
-  if (phase.watch === undefined) await ask({ ...common, type: "confirm-manual" });
+  if (phase.watch === undefined) await request({ ...common, type: "confirm-manual" });
   else await work[id]?.(/vault-\d/u.exec(phase.text)?.[0] ?? "", run);
 }
 
@@ -141,7 +141,7 @@ describeWith(["chromium"], "the demo", () => {
   it("plays an emergency seal, up to its watch", async () => {
     const guard: Work[string] = async (_node, { id: runId }) => {
       await page.locator("#prod .node", { hasText: "sealed" }).nth(2).waitFor();
-      await world.app.core.runs.ask({ runId, by: ALICE, type: "abort", reason: "the demo is over" });
+      await world.app.core.runs.request({ runId, by: ALICE, type: "abort", reason: "the demo is over" });
     };
     expect(await play("seal prod", "emergency-seal", { guard })).toBe("aborted");
   });

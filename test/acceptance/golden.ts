@@ -19,7 +19,7 @@ const BY_THE_CLOCK = /^sealwatch_(?:build_info|tokens|leases_expiring|lease_walk
  */
 const ELSEWHERE = /^sealwatch_(?:runs|run|runbook|part|problem|expiry|mount|requests_refused)(?:_|\{)/u;
 
-/** Series that depend on the machine of the test, and on which node answered the others when they joined. */
+/** Series that depend on the machine of the test, and on which node responded to the others when they joined. */
 const BY_CHANCE = /^sealwatch_(?:host_|server_|logins_total|login_seconds_total)/u;
 
 /** What a page says of a cluster in one state, comparable: names of nodes by their part, values that move and series that match left out. */

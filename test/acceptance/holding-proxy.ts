@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createServer, request, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 
-/** Where a held call stands: the server behind the proxy never got it, or did it and the answer never came. */
+/** Where a call is held: before the server behind the proxy gets it, or after it took effect and before the response. */
 export type HeldAt = "before" | "after";
 
 /** HoldingProxy stands before one node and holds the calls to one path for ever, so that a process can be killed in the middle of it. */
@@ -38,18 +38,18 @@ export async function startHoldingProxy(target: string, path: string, at: HeldAt
   };
 }
 
-/** Passes a request on; without `outgoing` the answer is read and goes nowhere. */
+/** Forwards a request; without `outgoing` the response is read and discarded. */
 function forward(target: string, incoming: IncomingMessage, outgoing: ServerResponse | undefined): void {
   const onward = request(
     target + (incoming.url ?? ""),
     { method: incoming.method, headers: incoming.headers },
-    (answer) => {
+    (response) => {
       if (outgoing === undefined) {
-        answer.resume();
+        response.resume();
         return;
       }
-      outgoing.writeHead(answer.statusCode ?? 502, answer.headers);
-      answer.pipe(outgoing);
+      outgoing.writeHead(response.statusCode ?? 502, response.headers);
+      response.pipe(outgoing);
     },
   );
   onward.on("error", () => outgoing?.destroy());

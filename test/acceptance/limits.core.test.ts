@@ -34,10 +34,10 @@ async function run(...args: readonly string[]) {
 }
 
 async function serve(bodyOf: (path: string) => string) {
-  const server = createServer(({ url = "" }, answer) => {
+  const server = createServer(({ url = "" }, response) => {
     const body = bodyOf(url);
     const type = body.startsWith("<") ? "application/xml" : "application/json";
-    answer.writeHead(200, { "content-type": type, "x-ms-request-id": "1" }).end(body);
+    response.writeHead(200, { "content-type": type, "x-ms-request-id": "1" }).end(body);
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   return Object.assign(server, { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}` });
@@ -80,7 +80,7 @@ describe("the webhook, with a heap of 256 MB", () => {
   }, 180_000);
 });
 
-describe("answers of other servers, with a heap of 256 MB", () => {
+describe("responses of other servers, with a heap of 256 MB", () => {
   const asKeys = (value: string) => `{"data":{"keys":${value}}}`;
   const asVector = (value: string) => `{"status":"success","data":{"resultType":"vector","result":${value}}}`;
   const accessor = `"${"a".repeat(30)}"`;
@@ -115,7 +115,7 @@ describe("answers of other servers, with a heap of 256 MB", () => {
   );
 });
 
-describe("answers that an SDK parses, with a heap of 256 MB", () => {
+describe("responses that an SDK parses, with a heap of 256 MB", () => {
   const listings = (item: string, most: number, long: (text: string) => string) => [
     item.repeat(most),
     fill(item, 16 * MIB - 1000),

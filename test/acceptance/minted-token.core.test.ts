@@ -76,7 +76,7 @@ describeWith(["openbao"], "a run whose approved call gets a token of its own", (
       JSON.stringify(run).includes("there is no valid token for actions") ? true : undefined,
     );
     expect(JSON.stringify(stopped)).not.toContain(token);
-    await thief.runs.ask({ type: "approve", runId: stopped.run.id, gateId: "hand_over.1", by: BOB });
+    await thief.runs.request({ type: "approve", runId: stopped.run.id, gateId: "hand_over.1", by: BOB });
     expect(world.exchanges.filter(({ path }) => path === "sys/step-down")).toHaveLength(before);
     expect((await world.bao.activeNode()).name).toBe(next.name);
 
@@ -123,8 +123,8 @@ async function handOver(core: Core, node: string): Promise<LoadedRun> {
   await seen(core, runId, "at its gate", ({ run }) =>
     run.status === "open" && run.phase.name === "gate" ? true : undefined,
   );
-  const answer = await core.runs.ask({ type: "approve", runId, gateId: "hand_over.1", by: BOB, phrase: "prod" });
-  if (!answer.ok) throw new Error(answer.why);
+  const result = await core.runs.request({ type: "approve", runId, gateId: "hand_over.1", by: BOB, phrase: "prod" });
+  if (!result.ok) throw new Error(result.why);
   return await seen(core, runId, "finished", ({ run }) => (run.status === "finished" ? true : undefined));
 }
 

@@ -165,10 +165,10 @@ async function approveInSlack({ slack }: NightWorld, { person, runId, gate, phra
   const hands = slack.as(PEOPLE[person]);
   await hands.click(message.ts, ACTIONS.confirmGate);
   const view = await slack.waitForView(PEOPLE[person], VIEWS.confirmGate);
-  const answer = await hands.submit(view.id, { [BLOCKS.phrase]: phrase });
-  if (answer.outcome !== "errors") return "approved";
+  const response = await hands.submit(view.id, { [BLOCKS.phrase]: phrase });
+  if (response.outcome !== "errors") return "approved";
   await hands.close(view.id);
-  return Object.values(answer.errors).join(" ");
+  return Object.values(response.errors).join(" ");
 }
 
 /** After a void the run stands at a new gate, or is stuck until the facts hold again and someone retries. */

@@ -2,7 +2,7 @@ import type { Page } from "playwright-core";
 import type { ServerProduct } from "../../src/demo/openbao/openbao.ts";
 import { openBaoForTest } from "../support/openbao.ts";
 
-type Answer = Record<"auth" | "data", Record<string, string>>;
+type VaultResponseBody = Record<"auth" | "data", Record<string, string>>;
 
 export type OidcProvider = Awaited<ReturnType<typeof startOidcProvider>>;
 
@@ -12,9 +12,9 @@ export async function startOidcProvider(product: ServerProduct, people: readonly
   const server = stack.use(await openBaoForTest({ product, nodes: 1, tls: false }));
   const node = await server.activeNode();
   const call = async (method: string, path: string, body?: object) => {
-    const answer = await server.call(node, method, path, body);
-    if (answer.statusCode >= 300) throw new Error(`${path}: ${JSON.stringify(answer.body)}`);
-    return answer.body as Answer;
+    const response = await server.call(node, method, path, body);
+    if (response.statusCode >= 300) throw new Error(`${path}: ${JSON.stringify(response.body)}`);
+    return response.body as VaultResponseBody;
   };
   await call("POST", "sys/auth/userpass", { type: "userpass" });
   const tokens = new Map<string, string>();
@@ -38,14 +38,14 @@ export async function startOidcProvider(product: ServerProduct, people: readonly
     clientSecret,
     allow: async (address: string) =>
       await call("POST", "identity/oidc/client/sealwatch", { redirect_uris: [`${address}/sign-in/callback`] }),
-    /** Plays the provider's web page, which asks its API for the code and sends the browser back. */
+    /** Stands in for the provider's web page, which requests the code from its API and redirects the browser back. */
     signsIn: async (page: Page, person: string) =>
       await page.route("**/sign-in/begin?*", async (route) => {
         const begun = await route.fetch({ maxRedirects: 0 });
         const { search, searchParams } = new URL(begun.headers()["location"] ?? "");
         const headers = { "X-Vault-Token": tokens.get(person) ?? "" };
-        const answer = await fetch(`${issuer}/authorize${search}`, { headers });
-        const granted = (await answer.json()) as Record<string, string>;
+        const response = await fetch(`${issuer}/authorize${search}`, { headers });
+        const granted = (await response.json()) as Record<string, string>;
         const location = `${searchParams.get("redirect_uri")}?${new URLSearchParams(granted).toString()}`;
         await route.fulfill({ status: 303, headers: { location } });
       }),

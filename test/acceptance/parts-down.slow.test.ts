@@ -38,8 +38,8 @@ async function start(parts: object, env: Record<string, string> = {}): Promise<S
 }
 
 async function read({ address }: ServedProcess, path: string): Promise<{ status: number; text: string }> {
-  const answer = await fetch(`${address}${path}`);
-  return { status: answer.status, text: await answer.text() };
+  const response = await fetch(`${address}${path}`);
+  return { status: response.status, text: await response.text() };
 }
 
 /**

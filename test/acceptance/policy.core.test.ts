@@ -43,7 +43,7 @@ const ELSEWHERE = [
   "database/rotate-root/*",
   "database/static-roles/*",
   "sys/config/state/sanitized",
-  // The diagnosis alone asks for it, and does without.
+  // Only the diagnosis requests it, and works without it.
   "sys/ha-status",
   "sys/leases/lookup",
   "sys/leases/revoke-prefix/*",
@@ -83,7 +83,7 @@ describeWith(["openbao", "openssl"], "the policy that sealwatch prints", () => {
     const silent: string[] = [];
     for (const missing of lines) {
       const rest = lines.filter((line) => line !== missing);
-      // An answer that came too late says nothing about the policy.
+      // A response that came too late says nothing about the policy.
       const complaints = await waitFor("every answer in time", async () => {
         const said = await complaintsWith(around, settings, rest, missing);
         return said.some((complaint) => complaint.includes("no complete answer within")) ? undefined : said;
@@ -134,7 +134,7 @@ function standsFor(line: string): RegExp {
   return new RegExp(`path "${pattern}" \\{ capabilities = `, "u");
 }
 
-/** Limits the calls under way, because each opens a TLS connection, and a busy machine must answer within 2 s. */
+/** Limits the calls in flight, because each opens a TLS connection, and a busy machine must respond within 2 s. */
 const AT_ONCE = 6;
 
 /** Gives what was complained of. */
@@ -178,7 +178,7 @@ function collectorCalls(cluster: VaultCluster): readonly Call[] {
 /** What the steps of the runbooks in use read, and what the calls of their actions need. */
 function runbookCalls(cluster: VaultCluster, { runbooks }: Settings, missing: string | undefined): readonly Call[] {
   const concerns = (rules: readonly PolicyRule[]): boolean =>
-    // Whether it may call is what every action asks.
+    // Every action checks whether it may make its call.
     missing?.startsWith('path "sys/capabilities-self"') !== false ||
     rules.some(({ path }) => missing.startsWith(`path "${path}"`));
   const context = { cluster, clock: systemClock, signal, services: SERVICES };
@@ -195,7 +195,8 @@ function runbookCalls(cluster: VaultCluster, { runbooks }: Settings, missing: st
     .filter(({ policy, grants }) => concerns([...policy, ...grants]))
     .map((action): Call => async () => {
       const facts = await action.preconditions(context, inputFor(action));
-      // Whether the token may act is asked before people are; without the right to ask, the fact says which line is missing.
+      // The token's capabilities are checked before approval is requested; if that check is denied, the fact names the
+      // missing line.
       return facts.filter(({ name, value }) => name === "permitted" && value !== "permitted").map(({ text }) => text);
     });
   const quiet = [...reads, removal].map((call): Call => async () => {

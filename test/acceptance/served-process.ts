@@ -12,11 +12,11 @@ export type ServedProcess = AsyncDisposable & {
   readonly output: () => string;
   /** Ends it and waits for its end. */
   readonly kill: (signal: "SIGTERM" | "SIGKILL") => Promise<void>;
-  /** Asks it to load configuration and runbooks anew. */
+  /** Makes it reload the configuration and the runbooks. */
   readonly hangUp: () => void;
 };
 
-/** Starts `sealwatch serve`; ready when it answers. Nothing of the test's own environment but PATH is passed on. */
+/** Starts `sealwatch serve`; ready when it responds. Nothing of the test's own environment but PATH is passed on. */
 export async function serveProcess(
   configFile: string,
   env: Readonly<Record<string, string>>,

@@ -39,15 +39,15 @@ describe("one terminal that many share", () => {
     const sees = async (what: RegExp): Promise<RegExpExecArray> =>
       await waitFor(`"${what.source}" in the terminal`, async () => what.exec(shown()) ?? undefined);
     const runId = (await sees(/(?<id>run-[a-z0-9]+):/u)).groups?.["id"] ?? "";
-    const answer = async (who: keyof typeof tokens, ...commandArgs: readonly string[]): Promise<string> => {
+    const runAs = async (who: keyof typeof tokens, ...commandArgs: readonly string[]): Promise<string> => {
       const said = await call([...commandArgs, "-c", config], { ...env, SEALWATCH_ID_TOKEN_FILE: tokens[who] });
       return `${said.out}${said.err}`;
     };
     const approve = async (who: keyof typeof tokens): Promise<string> =>
-      await answer(who, "approve", runId, "--phrase", "prod");
+      await runAs(who, "approve", runId, "--phrase", "prod");
 
     await sees(/Can `?vault-2`? come back/u);
-    expect(await answer("alice", "confirm", runId)).toContain("alice: taken");
+    expect(await runAs("alice", "confirm", runId)).toContain("alice: taken");
     await sees(/GATE remove\.1 \(destructive\)/u);
     expect(await approve("alice")).toMatch(/alice may not approve; the role approver is needed/u);
     expect(await approve("dave")).toMatch(/sub-dave may not approve; the role approver is needed/u);
@@ -60,13 +60,13 @@ describe("one terminal that many share", () => {
     expect(cluster.calls.filter(({ path }) => path.endsWith("remove-peer"))).toHaveLength(0);
     expect(await approve("carol")).toContain("sub-carol: taken");
     await sees(/Will a replacement join now/u);
-    expect(await answer("alice", "answer", runId, "finish")).toContain("alice: taken");
+    expect(await runAs("alice", "answer", runId, "finish")).toContain("alice: taken");
     expect(await ending).toBe(0);
     expect(shown()).toContain("RESOLVED");
     expect(cluster.calls.filter(({ path }) => path.endsWith("remove-peer"))).toHaveLength(1);
   }, 240_000);
 
-  it("lets nobody answer with a token that is not good, and does not fall back to the user", async () => {
+  it("refuses an invalid token, and does not fall back to the user", async () => {
     await using directory = await temporaryDirectory();
     await using issuer = await startIssuer();
     await using cluster = await startSimulatedCluster({ clock: systemClock, clusterName: "prod" });

@@ -236,9 +236,9 @@ export const PLAYS: readonly Play[] = [
 async function unsealNext({ cluster, app }: PlaysWorld): Promise<void> {
   const [{ run } = { run: undefined }] = await app.core.runs.list({ limit: 1 });
   const text = run?.status === "open" && run.phase.name === "manual" ? run.phase.text : "";
-  const asked = cluster.nodes.find(({ name }) => text.includes(`\`${name}\``));
-  if (asked === undefined) throw new Error(`no node is named: ${text}`);
-  cluster.unseal(asked.name);
+  const requested = cluster.nodes.find(({ name }) => text.includes(`\`${name}\``));
+  if (requested === undefined) throw new Error(`no node is named: ${text}`);
+  cluster.unseal(requested.name);
 }
 
 /** Plays them all over one transport, some at a time: most of a play is waiting. */
@@ -264,7 +264,7 @@ export function describePlays(mode: "socket" | "http"): void {
   );
 }
 
-/** No button still asks something, and the card says how it ended. */
+/** No prompt still has buttons, and the card shows the outcome. */
 function expectNoButtons({ slack }: PlaysWorld, runId: string, outcome: RegExp): void {
   const mine = slack.messages().filter((message) => JSON.stringify(message.metadata ?? {}).includes(`run:${runId}/`));
   expect(mine.length).toBeGreaterThan(1);
@@ -306,21 +306,21 @@ async function begin(world: PlaysWorld, { begin: how, runbook }: Play): Promise<
   return await waitFor("the run", async () => (await app.core.runs.list({ limit: 1 }))[0]?.run.id);
 }
 
-/** Does what the run asks for, as it asks, until it ended. `mended` has the steps of `play.mend` that the run reached. */
+/** Answers the run's prompts until it ends. Also returns the steps with a scripted fix that the run reached. */
 async function playOut(world: PlaysWorld, runId: string, play: Play) {
   const done = new Set<string>();
   const mended = new Set<string>();
   for (;;) {
-    const loaded = await world.see(runId, "asks for something", ({ run }) => asksFor(run, done) !== undefined);
-    const asked = asksFor(loaded.run, done);
-    if (asked === undefined || asked === "end") return { ended: loaded, mended };
-    done.add(asked);
+    const loaded = await world.see(runId, "asks for something", ({ run }) => pendingPrompt(run, done) !== undefined);
+    const requested = pendingPrompt(loaded.run, done);
+    if (requested === undefined || requested === "end") return { ended: loaded, mended };
+    done.add(requested);
     await doWhatIsAsked(world, loaded, play, mended);
   }
 }
 
 /** Names what the run asks for and nobody has done yet. */
-function asksFor(run: LoadedRun["run"], done: ReadonlySet<string>): string | undefined {
+function pendingPrompt(run: LoadedRun["run"], done: ReadonlySet<string>): string | undefined {
   if (run.status === "finished") return "end";
   const { phase } = run;
   if (phase.name === "stuck" || phase.name === "unknown")

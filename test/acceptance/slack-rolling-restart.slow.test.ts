@@ -43,7 +43,7 @@ describeWith(["postgresql"], "a rolling restart of two replicas in the middle of
     process.stdout.write(`${summary(world, people, untrue)}\n`);
 
     expect({
-      notStarted: starter.answers().filter((answer) => !answer.startsWith("Started run")),
+      notStarted: starter.answers().filter((response) => !response.startsWith("Started run")),
       lost: lostOf(people.pressed),
       untrue: untrue.filter((each) => each.ms > allowedMs(world, each)).map(({ what, ms }) => `${what}: ${ms} ms`),
       ...(await evaluateRuns(world, people.pressed)),
@@ -77,16 +77,16 @@ function allowedMs({ slack, took }: RollingWorld, { ms, until }: Untrue): number
 /** Lets alice start a run on each cluster, and another as soon as it ended, until she is called off. */
 function keepStarting(world: RollingWorld) {
   const ending = new AbortController();
-  const answers: string[] = [];
+  const responses: string[] = [];
   const starting = CLUSTERS.map(async (cluster) => {
     do {
       world.clusters.get(cluster)?.setLeases({ total: 1, irrevocable: {}, ids: [`${PREFIX}/one`] });
-      answers.push(await startRun(world, cluster));
+      responses.push(await startRun(world, cluster));
       await allEnded(world, cluster);
     } while (!ending.signal.aborted);
   });
   return {
-    answers: (): readonly string[] => answers,
+    answers: (): readonly string[] => responses,
     callOff: async (): Promise<void> => {
       ending.abort();
       await Promise.all(starting);
@@ -110,7 +110,7 @@ function errorsIn(output: string): readonly string[] {
   return errors.filter((line) => !line.includes("Connection terminated due to connection timeout"));
 }
 
-/** The clicks that got no answer, one line each: the CI's report shows only the first lines of a difference. */
+/** The clicks that got no response, one line each: the CI's report shows only the first lines of a difference. */
 function lostOf(pressed: readonly Pressed[]): readonly string[] {
   const lost = pressed.filter(({ seen }) => seen !== "done" && seen !== "told");
   return lost.map((each) => `${each.seen}: ${nameOf(each)}`);

@@ -69,7 +69,7 @@ async function waiting(runId: string): Promise<OpenRun> {
 }
 
 async function pick(runId: string, value: string): Promise<OpenRun> {
-  await world.app.core.runs.ask({ type: "answer", runId, step: "which", by: erin, value });
+  await world.app.core.runs.request({ type: "answer", runId, step: "which", by: erin, value });
   return await waiting(runId);
 }
 
@@ -85,7 +85,7 @@ async function start(runbook: string): Promise<OpenRun> {
 }
 
 async function changeNode({ id }: OpenRun): Promise<OpenRun> {
-  await world.app.core.runs.ask({ type: "change-answer", runId: id, step: "which", by: erin });
+  await world.app.core.runs.request({ type: "change-answer", runId: id, step: "which", by: erin });
   return await pick(id, "vault-2");
 }
 
@@ -162,7 +162,7 @@ describe.each(Object.entries(SURFACES))("a request by %s", (_name, viewAsBob) =>
     const stale = await viewAsBob(first, request);
     const run = await changeNode(first);
     const fresh = await viewAsBob(run, request);
-    await world.app.core.runs.ask({ type: "note", runId: run.id, by: erin, text: "A note outdates nothing." });
+    await world.app.core.runs.request({ type: "note", runId: run.id, by: erin, text: "A note outdates nothing." });
 
     expect(await hasEffect(run, stale)).toBe(false);
     expect(await hasEffect(run, fresh)).toBe(true);

@@ -40,29 +40,29 @@ const UIDS = { bob: 4001, carol: 4002, dave: 4003 } as const;
       await waitFor(`"${what.source}" in the terminal`, async () => what.exec(output()) ?? undefined);
     const runId = (await sees(/(?<id>run-[a-z0-9]+):/u)).groups?.["id"] ?? "";
     await sees(new RegExp(`Can \`?vault-2\`? come back.*when it is done: sealwatch confirm ${runId}`, "su"));
-    const answer = async (user: keyof typeof UIDS | "alice", ...args: readonly string[]): Promise<string> =>
+    const runAs = async (user: keyof typeof UIDS | "alice", ...args: readonly string[]): Promise<string> =>
       await call(user, [...args, "-c", config], env);
 
-    expect(await answer("alice", "confirm", runId)).toContain("alice: taken");
+    expect(await runAs("alice", "confirm", runId)).toContain("alice: taken");
     await sees(/GATE remove\.1 \(destructive\)/u);
-    expect(await answer("alice", "approve", runId, "--phrase", "prod")).toMatch(/alice may not approve/u);
-    expect(await answer("dave", "approve", runId, "--phrase", "prod")).toMatch(
+    expect(await runAs("alice", "approve", runId, "--phrase", "prod")).toMatch(/alice may not approve/u);
+    expect(await runAs("dave", "approve", runId, "--phrase", "prod")).toMatch(
       /may not approve; the role approver is needed/u,
     );
-    expect(await answer("bob", "approve", runId)).toMatch(/type the cluster's name exactly: prod/u);
-    expect(await answer("bob", "approve", runId, "--phrase", "prod")).toContain("bob: taken");
-    expect(await answer("bob", "approve", runId, "--phrase", "prod")).toMatch(/another person must approve too/u);
+    expect(await runAs("bob", "approve", runId)).toMatch(/type the cluster's name exactly: prod/u);
+    expect(await runAs("bob", "approve", runId, "--phrase", "prod")).toContain("bob: taken");
+    expect(await runAs("bob", "approve", runId, "--phrase", "prod")).toMatch(/another person must approve too/u);
     expect(cluster.calls.filter(({ path }) => path.endsWith("remove-peer"))).toHaveLength(0);
-    expect(await answer("carol", "approve", runId, "--phrase", "prod")).toContain("carol: taken");
+    expect(await runAs("carol", "approve", runId, "--phrase", "prod")).toContain("carol: taken");
     await sees(/Will a replacement join now/u);
-    expect(await answer("alice", "answer", runId, "finish")).toContain("alice: taken");
+    expect(await runAs("alice", "answer", runId, "finish")).toContain("alice: taken");
     const [code] = (await once(run, "exit")) as [number];
 
     expect(output()).toContain("RESOLVED");
     expect(code).toBe(0);
     expect(cluster.calls.filter(({ path }) => path.endsWith("remove-peer"))).toHaveLength(1);
-    expect(await answer("alice", "run", "verify", runId)).toMatch(/chain intact, head sha256:[0-9a-f]{64}/u);
-    expect(await answer("alice", "runs")).toMatch(new RegExp(`${runId}\\s+lost-peer\\s+prod\\s+resolved`, "u"));
+    expect(await runAs("alice", "run", "verify", runId)).toMatch(/chain intact, head sha256:[0-9a-f]{64}/u);
+    expect(await runAs("alice", "runs")).toMatch(new RegExp(`${runId}\\s+lost-peer\\s+prod\\s+resolved`, "u"));
     expect(output()).not.toContain(cluster.rootToken);
   }, 240_000);
 });

@@ -8,13 +8,13 @@ describe("defineCheck", () => {
   const context = contextOf(createFakeCluster(["active"]));
 
   it("lets only declared outputs out", async () => {
-    const answer = { count: 1, token: "not declared" };
-    expect(await countCheck(answer).read(context, {})).toEqual({ count: 1 });
+    const result = { count: 1, token: "not declared" };
+    expect(await countCheck(result).read(context, {})).toEqual({ count: 1 });
   });
 
   it("fails with invalid-answer, and without the value, when an output is not what was declared", async () => {
-    const answer = { count: "a text that nobody expected" };
-    const error = await settle(countCheck(answer).read(context, {}));
+    const result = { count: "a text that nobody expected" };
+    const error = await settle(countCheck(result).read(context, {}));
     expect(error).toMatchObject({ reason: "invalid-answer", message: expect.stringContaining('"count"') });
     expect(String(error)).not.toContain("nobody expected");
   });
@@ -25,13 +25,13 @@ describe("defineCheck", () => {
   });
 });
 
-function countCheck(answer: Values): Check {
+function countCheck(result: Values): Check {
   return defineCheck({
     name: "vault.count",
     summary: "Count",
     input: z.strictObject({}),
     output: z.object({ count: z.int() }),
     policy: [],
-    read: async () => await Promise.resolve(answer as { count: number }),
+    read: async () => await Promise.resolve(result as { count: number }),
   });
 }

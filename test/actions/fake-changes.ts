@@ -4,7 +4,7 @@ import type { VaultRequest } from "../../src/vault/call.ts";
 import type { FakeNode, World } from "./fake-cluster.ts";
 
 type Effect = (
-  asked: { readonly request: VaultRequest; readonly name: string; readonly held: FakeNode },
+  change: { readonly request: VaultRequest; readonly name: string; readonly held: FakeNode },
   world: World,
 ) => void;
 
@@ -46,7 +46,7 @@ const EFFECTS: Readonly<Record<string, Effect>> = {
     }),
 };
 
-/** Records a change and, unless the cluster lies, carries it out. Gives the body of the answer. */
+/** Records a change and, unless the cluster lies, carries it out. Returns the response body. */
 export function applyChange(request: VaultRequest, held: FakeNode, world: World): unknown {
   const { path, body } = request;
   // Its tokens are periodic, so this changes nothing.

@@ -2,13 +2,13 @@ import { once } from "node:events";
 import { setTimeout as delay } from "node:timers/promises";
 import { FailureError, type FailureReason, type Obstacle } from "../../src/lib/failure.ts";
 import type { PolicyRule } from "../../src/lib/vault-policy.ts";
-import { policyRuleOf } from "../../src/vault/answer-failure.ts";
+import { policyRuleOf } from "../../src/vault/response-failure.ts";
 import type { CallOptions, VaultRequest } from "../../src/vault/call.ts";
 import type { ClusterIdentity, Product, VaultCluster } from "../../src/vault/cluster.ts";
 import type { VaultNode } from "../../src/vault/node.ts";
-import { fakeClusterOf, fakeNode, NO_LISTENER, type FakeAnswer } from "../vault/fake-node.ts";
+import { fakeClusterOf, fakeNode, NO_LISTENER, type FakeResponse } from "../vault/fake-node.ts";
 import { fakeOperator } from "../vault/minting/fake-operator.ts";
-import { fakeAnswer, fakeStream } from "./fake-answers.ts";
+import { fakeResponse, fakeStream } from "./fake-responses.ts";
 import { applyChange, isActive } from "./fake-changes.ts";
 
 /** What a fake node does. `expired` is there with an expired certificate, `frozen` times out, `hanging` fails only when the signal or the timeout ends the call, `denied` is active but refuses tokens. */
@@ -85,16 +85,16 @@ export type FakeCluster = {
   readonly node: (name: string) => FakeNode;
   /** What `identity()` gives, or throws. */
   identity: ClusterIdentity | FailureReason | undefined;
-  /** What the token for actions may do on every path; `unknown`: it may not ask, `invalid`: it expired. */
+  /** What the token for actions may do on every path; `unknown`: it may not read its capabilities, `invalid`: it expired. */
   operate: readonly string[] | "unknown" | "invalid";
   product: Product;
-  /** The server answers every change well and does nothing. */
+  /** The server acknowledges every change and does nothing. */
   lies: boolean;
-  /** Every change that was asked for. */
+  /** Every change that was requested. */
   readonly changes: { readonly node: string; readonly path: string; readonly body: unknown }[];
-  /** What reads answer instead of the usual, by path; undefined: it is not there. */
+  /** Overrides the responses to reads, by path; undefined: not found. */
   readonly answers: Map<string, unknown>;
-  /** What streamed reads answer instead of the usual, by path; undefined: it is not there. */
+  /** Overrides the responses to streamed reads, by path; undefined: not found. */
   readonly streams: Map<string, string | undefined>;
   /** RFC 3339, when whoever takes over began to lead. */
   takeOverTime: string;
@@ -110,8 +110,8 @@ const ANY_TOKEN_READS = "sys/internal/ui/mounts";
 export type Interceptor = (
   request: VaultRequest,
   context: { readonly node: string; readonly how: "request" | "stream" },
-  next: (body?: unknown) => Promise<FakeAnswer>,
-) => Promise<FakeAnswer>;
+  next: (body?: unknown) => Promise<FakeResponse>,
+) => Promise<FakeResponse>;
 
 type Options = { readonly name?: string; readonly intercept?: Interceptor };
 
@@ -222,7 +222,7 @@ function nodeOf(held: FakeNode, world: World, intercept?: Interceptor): VaultNod
     // Without the retries of the real one, which wait in real time.
     seal: async (options) => await node.change({ method: "PUT", path: "sys/seal" }, options),
   };
-  const respond = async (request: VaultRequest, how: "request" | "stream", given?: unknown): Promise<FakeAnswer> => {
+  const respond = async (request: VaultRequest, how: "request" | "stream", given?: unknown): Promise<FakeResponse> => {
     const { path, token, signal, timeoutMs } = request;
     const changes = token === "operate" && path !== CAPABILITIES && path !== ANY_TOKEN_READS;
     const rule =
@@ -231,23 +231,23 @@ function nodeOf(held: FakeNode, world: World, intercept?: Interceptor): VaultNod
         : { [token === "read" ? "reads" : "operates"]: policyRuleOf(request) };
     const method = changes ? "change" : how === "stream" ? "stream" : "read";
     world.calls.push({ node: held.name, method, path, signal, timeoutMs, ...rule });
-    await answerOrFail(held, request);
+    await respondOrFail(held, request);
     if (given !== undefined) return { body: given };
     if (changes) return { body: applyChange(request, held, world) };
     if (token === "operate") return { body: capabilitiesOf(held, request, world.fake) };
     if (path === "sys/health") return healthOf(held);
     if (refusesWithoutToken(request, world.fake)) return fail("denied", held.name);
-    const body = how === "stream" ? streamOf(path, world.fake) : answerOf(held, request, world);
+    const body = how === "stream" ? streamOf(path, world.fake) : responseOf(held, request, world);
     return { body: body ?? fail("not-found", held.name) };
   };
   const node = fakeNode(held.name, members, async (request, how) => {
-    const next = async (body?: unknown): Promise<FakeAnswer> => await respond(request, how, body);
+    const next = async (body?: unknown): Promise<FakeResponse> => await respond(request, how, body);
     return await (intercept?.(request, { node: held.name, how }, next) ?? next());
   });
   return node;
 }
 
-/** Today's servers want a token for this path. A test that sets its answer stands for an older one. */
+/** Today's servers want a token for this path. A test that sets its response stands for an older one. */
 function refusesWithoutToken({ path, token }: VaultRequest, { answers }: FakeCluster): boolean {
   return token === "none" && path === "sys/generate-root/attempt" && !answers.has(path);
 }
@@ -263,7 +263,7 @@ function streamOf(path: string, { streams }: FakeCluster): unknown {
   return own === undefined ? undefined : fakeStream(path, own);
 }
 
-function answerOf(held: FakeNode, { path, body }: VaultRequest, world: World): unknown {
+function responseOf(held: FakeNode, { path, body }: VaultRequest, world: World): unknown {
   switch (path) {
     case "sys/seal-status":
       return sealStatusOf(held);
@@ -276,7 +276,7 @@ function answerOf(held: FakeNode, { path, body }: VaultRequest, world: World): u
     case "sys/leases/count":
       return { data: { lease_count: 0 } };
     default:
-      return world.fake.answers.has(path) ? world.fake.answers.get(path) : fakeAnswer(path, body);
+      return world.fake.answers.has(path) ? world.fake.answers.get(path) : fakeResponse(path, body);
   }
 }
 
@@ -284,9 +284,9 @@ function isWell({ state }: Pick<FakeNode, "state">): boolean {
   return isActive({ state }) || state === "standby";
 }
 
-async function answerOrFail(node: FakeNode, { path, signal, token, timeoutMs }: VaultRequest): Promise<void> {
+async function respondOrFail(node: FakeNode, { path, signal, token, timeoutMs }: VaultRequest): Promise<void> {
   if (signal?.aborted === true) fail("aborted", node.name);
-  const alwaysAnswers = path === "sys/health" || path === "sys/seal-status";
+  const alwaysResponds = path === "sys/health" || path === "sys/seal-status";
   switch (node.state) {
     case "hanging":
       return await endOf(signal, timeoutMs, node);
@@ -303,7 +303,7 @@ async function answerOrFail(node: FakeNode, { path, signal, token, timeoutMs }: 
     case "sealed":
     case "removed":
     case "uninitialized":
-      return alwaysAnswers ? undefined : fail("sealed", node.name);
+      return alwaysResponds ? undefined : fail("sealed", node.name);
     case "denied":
       return token === "none" ? undefined : fail("denied", node.name);
     default:
@@ -323,7 +323,7 @@ function isSealed({ state }: FakeNode): boolean {
   return state === "sealed" || state === "uninitialized" || state === "removed";
 }
 
-function healthOf(node: FakeNode): FakeAnswer {
+function healthOf(node: FakeNode): FakeResponse {
   const { state, heartbeatAgeMs, clusterId } = node;
   const codes: Partial<Record<FakeState, number>> = { standby: 429, sealed: 503, uninitialized: 501, removed: 530 };
   const body = {

@@ -7,9 +7,9 @@ import { FailureError } from "../../src/lib/failure.ts";
 import type { FakeCall } from "./fake-cluster.ts";
 import { createFakeKubernetes } from "./fake-kubernetes.ts";
 
-/** The services that every check and action meets in its contract: they answer at once, or hang until the signal ends. */
+/** The services that every check and action meets in its contract: they respond at once, or hang until the signal aborts. */
 export function createFakeServices(calls: FakeCall[], hanging: boolean): ActionServices {
-  const answer = async <T>(signal: AbortSignal, value: T): Promise<T> => {
+  const respond = async <T>(signal: AbortSignal, value: T): Promise<T> => {
     calls.push({ node: "", method: "service", signal, timeoutMs: undefined });
     if (signal.aborted) throw aborted();
     if (!hanging) return await Promise.resolve(value);
@@ -21,61 +21,61 @@ export function createFakeServices(calls: FakeCall[], hanging: boolean): ActionS
   const poll = createPollCluster(createDiagnosis(), { now: () => 0 });
   return {
     prometheus: {
-      query: async (_, { signal }) => await answer(signal, [{ labels, points: [[0, 1] as const] }]),
+      query: async (_, { signal }) => await respond(signal, [{ labels, points: [[0, 1] as const] }]),
       queryRange: async (_, { from, to, signal }) =>
-        await answer(signal, [{ labels, points: [[from, 1] as const, [to, 2] as const] }]),
+        await respond(signal, [{ labels, points: [[from, 1] as const, [to, 2] as const] }]),
     },
-    findLastGood: async (_, { signal }) => await answer(signal, { found: undefined, passedOver: [], unread: [] }),
+    findLastGood: async (_, { signal }) => await respond(signal, { found: undefined, passedOver: [], unread: [] }),
     httpProbes: {
       names: ["website"],
       probe: async (_, { signal }) =>
-        await answer(signal, { reached: true, status: 200, milliseconds: 12, failure: "" }),
+        await respond(signal, { reached: true, status: 200, milliseconds: 12, failure: "" }),
     },
     diagnose: async (cluster, { signal }) => {
-      await answer(signal, undefined);
+      await respond(signal, undefined);
       return await poll(cluster, { signal });
     },
     exec: {
       names: () => ["restart-vault"],
       find: (_, name) => (name === "restart-vault" ? RESTART : undefined),
-      isExecutable: async (_, { signal }) => await answer(signal, true),
-      run: async (_, __, { signal }) => await answer(signal, { ...WELL, output: "restarted" }),
-      verify: async (_, __, { signal }) => await answer(signal, WELL),
+      isExecutable: async (_, { signal }) => await respond(signal, true),
+      run: async (_, __, { signal }) => await respond(signal, { ...WELL, output: "restarted" }),
+      verify: async (_, __, { signal }) => await respond(signal, WELL),
     },
-    investigations: { find: async (cluster, name, { signal }) => await answer(signal, fakeList(cluster, name)) },
+    investigations: { find: async (cluster, name, { signal }) => await respond(signal, fakeList(cluster, name)) },
     readAccess: async (_, { signal = new AbortController().signal }) =>
-      await answer(signal, {
+      await respond(signal, {
         origin: { kind: "none", file: "", variable: "", mount: "", role: "" },
         finding: { is: "unconfigured" },
       } as const),
-    workload: () => passing(createFakeKubernetes().workload, answer),
-    keyServices: { ask: async (_, { signal }) => await answer(signal, []) },
+    workload: () => passing(createFakeKubernetes().workload, respond),
+    keyServices: { request: async (_, { signal }) => await respond(signal, []) },
     snapshots: {
       describe: () => "the directory /backups",
-      check: async (_, { signal }) => await answer(signal, undefined),
+      check: async (_, { signal }) => await respond(signal, undefined),
       save: async (_, name, content, { signal }) => {
         for await (const piece of content) expect(piece.length).toBeGreaterThan(0);
-        return await answer(signal, { name, bytes: 10, sha256: "a1", index: 7 });
+        return await respond(signal, { name, bytes: 10, sha256: "a1", index: 7 });
       },
-      find: async (_, __, { signal }) => await answer(signal, undefined),
+      find: async (_, __, { signal }) => await respond(signal, undefined),
     },
-    connectPort: async (_, { signal }) => await answer(signal, { reached: true, milliseconds: 1, failure: "" }),
+    connectPort: async (_, { signal }) => await respond(signal, { reached: true, milliseconds: 1, failure: "" }),
     pause: async (_, { signal }) => {
-      await answer(signal, undefined);
+      await respond(signal, undefined);
     },
     backups: {
       newest: async (_, { signal }) =>
-        await answer(signal, { found: { destination: "nightly", at: -60_000 }, leftOut: [] }),
+        await respond(signal, { found: { destination: "nightly", at: -60_000 }, leftOut: [] }),
     },
     restoreDrills: {
       placeOf: () => "on the machine of sealwatch",
-      lacks: async (_, __, { signal }) => await answer(signal, []),
-      last: async (_, __, { signal }) => await answer(signal, undefined),
-      run: async (_, __, { signal }) => await answer(signal, { passed: true, stages: [], comparisons: [] }),
+      lacks: async (_, __, { signal }) => await respond(signal, []),
+      last: async (_, __, { signal }) => await respond(signal, undefined),
+      run: async (_, __, { signal }) => await respond(signal, { passed: true, stages: [], comparisons: [] }),
     },
     runs: {
       of: async function* (_, { signal }) {
-        yield await answer(signal, {
+        yield await respond(signal, {
           id: "run-1",
           startedBy: "bob",
           startedAt: -120_000,
@@ -90,12 +90,12 @@ export function createFakeServices(calls: FakeCall[], hanging: boolean): ActionS
 }
 
 /** Every request of the workload is recorded, and hangs when the other services do. */
-function passing(workload: Workload, answer: (signal: AbortSignal, value: undefined) => Promise<undefined>): Workload {
+function passing(workload: Workload, respond: (signal: AbortSignal, value: undefined) => Promise<undefined>): Workload {
   const { settings, ...requests } = workload;
   const passed = Object.entries(requests).map(([name, request]) => [
     name,
     async (...given: readonly unknown[]) => {
-      await answer((given.at(-1) as Options).signal, undefined);
+      await respond((given.at(-1) as Options).signal, undefined);
       return await (request as (...all: readonly unknown[]) => Promise<unknown>)(...given);
     },
   ]);

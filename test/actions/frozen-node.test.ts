@@ -8,7 +8,7 @@ import type { VaultRequest, VaultResponse, VaultTransport } from "../../src/vaul
 import type { VaultCluster } from "../../src/vault/cluster.ts";
 import { createVaultCluster } from "../../src/vault/create-cluster.ts";
 import { exampleOf } from "../contracts/action-examples.ts";
-import { fakeAnswer, fakeStream } from "./fake-answers.ts";
+import { fakeResponse, fakeStream } from "./fake-responses.ts";
 import { createFakeServices } from "./fake-services.ts";
 
 /** The runner gives a read 10 s; people and a busy machine need the rest. */
@@ -17,14 +17,14 @@ const ENOUGH_MS = 6000;
 const LONGER_LIMITS_MS: Readonly<Record<string, number>> = { "vault.stability": 8000 };
 const FROZEN = "vault-2";
 const NAMES = ["vault-0", "vault-1", FROZEN];
-/** What can only be asked of the frozen node itself: it fails, and in time. All others have their answer from the rest. */
+/** These need the frozen node itself, so they fail, but in time. All others get their result from the other nodes. */
 const FAILING = ["vault.caught-up", "vault.key-status", "vault.seal-status"];
 
 /*
- * The real cluster over transports made by hand: `vault-2` takes every call and answers none, until the call's own time or its signal ends.
- * The clock is Jest's, so nothing is waited for.
+ * The real cluster over transports made by hand: `vault-2` takes every call and never responds, until the call times
+ * out or is aborted. The clock is Jest's, so nothing is waited for.
  */
-describe("a node that takes connections and answers nothing", () => {
+describe("a node that accepts connections and never responds", () => {
   beforeEach(() => {
     jest.useFakeTimers();
   });
@@ -35,13 +35,13 @@ describe("a node that takes connections and answers nothing", () => {
 
   it("can be evaluated for removal within 6 s, including the runner's identity check", async () => {
     const call = { name: "vault.raft-remove-peer", with: { node: FROZEN } };
-    const answer = await within(
+    const result = await within(
       ENOUGH_MS,
       async (context) => await executeEffect(effect({ type: "preconditions", call }), deps(context)),
     );
-    expect(answer).toMatchObject({ type: "record-preconditions", outcome: { ok: true, value: { clusterId: "id-1" } } });
+    expect(result).toMatchObject({ type: "record-preconditions", outcome: { ok: true, value: { clusterId: "id-1" } } });
     const { preconditions } = (
-      answer as unknown as { outcome: { value: { preconditions: { name: string; ok: boolean }[] } } }
+      result as unknown as { outcome: { value: { preconditions: { name: string; ok: boolean }[] } } }
     ).outcome.value;
     expect(preconditions.filter(({ ok }) => !ok)).toEqual([]);
     expect(preconditions.map(({ name }) => name)).toContain("silent");
@@ -49,12 +49,12 @@ describe("a node that takes connections and answers nothing", () => {
 
   const reads = [...checks.values()].map((check) => ({ name: check.name, with: exampleOf(check) }));
 
-  it.each(reads)("lets $name have its answer in time", async (call) => {
-    const answer = await within(
+  it.each(reads)("lets $name return in time", async (call) => {
+    const result = await within(
       LONGER_LIMITS_MS[call.name] ?? ENOUGH_MS,
       async (context) => await executeEffect(effect({ type: "read", call }), deps(context)),
     );
-    expect(answer).toMatchObject({ type: "record-check", outcome: { ok: !FAILING.includes(call.name) } });
+    expect(result).toMatchObject({ type: "record-check", outcome: { ok: !FAILING.includes(call.name) } });
   });
 
   it("costs the probe of its removal less than 6 s", async () => {
@@ -66,7 +66,7 @@ describe("a node that takes connections and answers nothing", () => {
 
 async function within<T>(
   milliseconds: number,
-  ask: (context: ActionContext) => Promise<T>,
+  operation: (context: ActionContext) => Promise<T>,
 ): Promise<T | "still hanging"> {
   const context = {
     cluster: cluster(),
@@ -74,11 +74,11 @@ async function within<T>(
     signal: new AbortController().signal,
     services: createFakeServices([], false),
   };
-  const asked = ask(context);
+  const pending = operation(context);
   const late = new Promise<"still hanging">((resolve) => {
     setTimeout(() => resolve("still hanging"), milliseconds);
   });
-  const first = Promise.race([asked, late]);
+  const first = Promise.race([pending, late]);
   await jest.advanceTimersByTimeAsync(milliseconds);
   return await first;
 }
@@ -119,8 +119,8 @@ function transport(nodeName: string, address: string): VaultTransport {
     },
     probeListener: async () => await Promise.reject(new Error("nobody looks at the listener")),
     request: async (request) => {
-      const answer = nodeName === FROZEN ? await hang(request) : bodyOf(nodeName, request);
-      return { statusCode: 200, headers: {}, text: "", body: answer } satisfies VaultResponse;
+      const result = nodeName === FROZEN ? await hang(request) : bodyOf(nodeName, request);
+      return { statusCode: 200, headers: {}, text: "", body: result } satisfies VaultResponse;
     },
   };
 }
@@ -171,9 +171,11 @@ function bodyOf(name: string, { path, body }: VaultRequest): unknown {
     case "sys/leases/count":
       return { data: { lease_count: 0, counts: {} } };
     case "sys/capabilities-self":
-      return { data: Object.fromEntries((body as { paths: string[] }).paths.map((asked) => [asked, ["update"]])) };
+      return {
+        data: Object.fromEntries((body as { paths: string[] }).paths.map((requested) => [requested, ["update"]])),
+      };
     default:
-      return fakeAnswer(path, body);
+      return fakeResponse(path, body);
   }
 }
 

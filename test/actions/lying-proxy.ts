@@ -8,7 +8,7 @@ export type Lie = {
   readonly method: string;
   /** Of the path, with `/v1/` in front. */
   readonly path: RegExp;
-  /** `204`: answered well, and never passed on. `cut`: the first half of the server's answer, and an honest end. */
+  /** `204`: acknowledged, and never forwarded. `cut`: the first half of the server's response, ended cleanly. */
   readonly answer: "204" | "cut";
 };
 
@@ -57,16 +57,16 @@ function forward({ target, ca, cut }: Way, incoming: IncomingMessage, outgoing: 
   const url = new URL(incoming.url ?? "/", target);
   const { host: _, ...headers } = incoming.headers;
   const send = url.protocol === "https:" ? httpsRequest : httpRequest;
-  const onward = send(url, { method: incoming.method, headers, agent: false, ca }, (answer) => {
-    outgoing.writeHead(answer.statusCode ?? 502, answer.headers);
-    if (cut) void sendHalf(answer, outgoing);
-    else answer.pipe(outgoing);
+  const onward = send(url, { method: incoming.method, headers, agent: false, ca }, (upstream) => {
+    outgoing.writeHead(upstream.statusCode ?? 502, upstream.headers);
+    if (cut) void sendHalf(upstream, outgoing);
+    else upstream.pipe(outgoing);
   });
   onward.on("error", () => outgoing.destroy());
   incoming.pipe(onward);
 }
 
-async function sendHalf(answer: IncomingMessage, outgoing: ServerResponse): Promise<void> {
-  const body = Buffer.concat(await Array.fromAsync(answer as AsyncIterable<Buffer>));
+async function sendHalf(upstream: IncomingMessage, outgoing: ServerResponse): Promise<void> {
+  const body = Buffer.concat(await Array.fromAsync(upstream as AsyncIterable<Buffer>));
   outgoing.end(body.subarray(0, body.length / 2));
 }

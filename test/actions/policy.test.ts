@@ -8,7 +8,7 @@ import { mergePolicy } from "../../src/lib/vault-policy.ts";
 import { Runbook } from "../../src/runbook/schema.ts";
 
 describe("policyFor", () => {
-  it("asks for nothing when every step works without a token", () => {
+  it("requires nothing when every step works without a token", () => {
     const steps = [
       { id: "seal", check: "vault.seal-status" },
       { id: "wait", wait: "vault.health", until: "result.unsealed" },
@@ -25,13 +25,13 @@ describe("policyFor", () => {
       name: "the watch of manual work",
       step: { id: "a", manual: "a", watch: { check: "vault.caught-up", with: {}, until: "true" } },
     },
-  ])("asks for what $name reads", ({ step }) => {
+  ])("requires what $name reads", ({ step }) => {
     expect(policyFor({ runbooks: [runbook([step])], checks, actions })).toEqual([
       { path: "sys/storage/raft/autopilot/state", capabilities: ["read"] },
     ]);
   });
 
-  it("asks once for what several runbooks need, and for an action's own reads too", () => {
+  it("lists once what several runbooks need, and includes an action's own reads", () => {
     const one = runbook([{ id: "a", check: "vault.raft-peers" }]);
     const other = runbook([{ id: "b", do: "vault.raft-remove-peer" }]);
     expect(policyFor({ runbooks: [one, other], checks, actions })).toEqual(
@@ -113,7 +113,7 @@ describe("the policy of everything", () => {
     const merged = mergePolicy(everything);
     const taken = merged.flatMap(({ path, capabilities }) => {
       const wider = merged.filter((rule) => rule.path.endsWith("*") && path.startsWith(rule.path.slice(0, -1)));
-      // A list is asked with a slash at its end, and is a path of its own.
+      // A list is requested with a slash at its end, and is a path of its own.
       return wider
         .filter((rule) => rule.path !== path && !path.endsWith("/"))
         .filter((rule) => rule.capabilities.some((capability) => !capabilities.includes(capability)))

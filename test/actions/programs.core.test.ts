@@ -96,7 +96,7 @@ describe("a configured program", () => {
     await waitFor("the end of the child", async () => (isRunning(pid) ? undefined : true));
   });
 
-  it("is asked to end first", async () => {
+  it("gets SIGTERM first", async () => {
     await using directory = await temporaryDirectory();
     const script = "trap 'echo tidied; exit 4' TERM\nwhile :; do sleep 0.1; done";
     const ended = await run(script, directory.path, { timeoutMs: 1000 });

@@ -23,7 +23,7 @@ export type RealWorld = AsyncDisposable & {
   readonly server: OpenBaoCluster;
   readonly cluster: VaultCluster;
   readonly act: (name: string, input: Values, services?: ActionServices) => Promise<RealAction>;
-  /** Runs while every proxy lies like this; throws when none of them was asked to. */
+  /** Runs while every proxy lies like this; throws when none of them got a matching request. */
   readonly whileLying: (lie: Lie, run: () => Promise<void>) => Promise<void>;
 };
 

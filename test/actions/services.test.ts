@@ -66,8 +66,8 @@ describe("an HTTP probe", () => {
     { status: 307, ok: false },
     { status: 503, ok: false },
   ])("calls $status ok: $ok", async ({ status, ok }) => {
-    const answer = async () => await Promise.resolve({ reached: true, status, milliseconds: 12.6, failure: "" });
-    const context = contextWith({ httpProbes: { names: [], probe: answer } });
+    const result = async () => await Promise.resolve({ reached: true, status, milliseconds: 12.6, failure: "" });
+    const context = contextWith({ httpProbes: { names: [], probe: result } });
     expect(await httpProbe.read(context, { target: "website" })).toEqual({
       reached: true,
       ok,
@@ -79,13 +79,13 @@ describe("an HTTP probe", () => {
 });
 
 describe("a range of Prometheus", () => {
-  const asked: { from: number; to: number; stepMs: number }[] = [];
-  const answering = (series: readonly { labels: Record<string, string>; points: readonly SeriesPoint[] }[]) =>
+  const requested: { from: number; to: number; stepMs: number }[] = [];
+  const respondingWith = (series: readonly { labels: Record<string, string>; points: readonly SeriesPoint[] }[]) =>
     contextWith({
       prometheus: {
         query: async () => await Promise.reject(new Error("nobody asks for a single value")),
         queryRange: async (_, { from, to, stepMs }) => {
-          asked.push({ from, to, stepMs });
+          requested.push({ from, to, stepMs });
           return await Promise.resolve(series);
         },
       },
@@ -97,10 +97,10 @@ describe("a range of Prometheus", () => {
     { window: "39s", steps: 39 },
     { window: "1h", steps: 39 },
     { window: "31d", steps: 39 },
-  ])("of $window is asked for in $steps steps, the last of which is now", async ({ window, steps }) => {
-    asked.length = 0;
-    await prometheusQueryRange.read(answering([]), { query: "x", window });
-    const [{ from, to, stepMs } = { from: 0, to: 0, stepMs: 1 }] = asked;
+  ])("of $window is queried in $steps steps, the last of which is now", async ({ window, steps }) => {
+    requested.length = 0;
+    await prometheusQueryRange.read(respondingWith([]), { query: "x", window });
+    const [{ from, to, stepMs } = { from: 0, to: 0, stepMs: 1 }] = requested;
     expect(to).toBe(NOW);
     expect((to - from) / stepMs).toBe(steps);
     expect(stepMs).toBeGreaterThanOrEqual(1000);
@@ -111,9 +111,9 @@ describe("a range of Prometheus", () => {
       labels: { node: `vault-${index}` },
       points: [[NOW, index === 11 ? Number.NaN : index]] as const,
     }));
-    const answer = await prometheusQueryRange.read(answering(series), { query: "x", window: "1h" });
-    expect(answer).toMatchObject({ found: true, count: 11, first: 0, last: 0, min: 0, max: 10, avg: 5 });
-    expect(answer["series"]).toHaveLength(10);
+    const result = await prometheusQueryRange.read(respondingWith(series), { query: "x", window: "1h" });
+    expect(result).toMatchObject({ found: true, count: 11, first: 0, last: 0, min: 0, max: 10, avg: 5 });
+    expect(result["series"]).toHaveLength(10);
   });
 
   it("puts points to their times, passes over those outside, and survives huge numbers", async () => {
@@ -123,22 +123,25 @@ describe("a range of Prometheus", () => {
       [NOW, 1.5e308],
       [NOW + 5000, 9],
     ];
-    const answer = await prometheusQueryRange.read(answering([{ labels: {}, points }]), { query: "x", window: "3s" });
-    expect(answer["chart"]).toBe("·▁·█");
-    expect(Number.isFinite(answer["avg"])).toBe(true);
+    const result = await prometheusQueryRange.read(respondingWith([{ labels: {}, points }]), {
+      query: "x",
+      window: "3s",
+    });
+    expect(result["chart"]).toBe("·▁·█");
+    expect(Number.isFinite(result["avg"])).toBe(true);
   });
 
   it("cuts labels that are longer than anybody reads", async () => {
     const labels = { path: "x".repeat(5000) };
-    const answer = await prometheusQueryRange.read(answering([{ labels, points: [[NOW, 1]] }]), {
+    const result = await prometheusQueryRange.read(respondingWith([{ labels, points: [[NOW, 1]] }]), {
       query: "x",
       window: "1h",
     });
-    expect(JSON.stringify(answer).length).toBeLessThan(1000);
+    expect(JSON.stringify(result).length).toBeLessThan(1000);
   });
 
   it.each(["0s", "500ms", "32d", "an hour"])("refuses a window of %s", async (window) => {
-    const failure = await settle(prometheusQueryRange.read(answering([]), { query: "x", window }));
+    const failure = await settle(prometheusQueryRange.read(respondingWith([]), { query: "x", window }));
     expect(failure).toMatchObject({ reason: "refused", message: expect.stringContaining("window") });
   });
 });

@@ -3,7 +3,7 @@ import type { VaultNode } from "../../src/vault/node.ts";
 import { contextOf } from "../contracts/action.contract.ts";
 import { createFakeCluster } from "./fake-cluster.ts";
 
-/** A context of three nodes that are well, whose active node answers some calls as the test says. */
+/** A context of three healthy nodes, with some of the active node's calls overridden. */
 export function contextWithActive(calls: Partial<VaultNode>): ActionContext {
   const context = contextOf(createFakeCluster(["active", "standby", "standby"]));
   const { cluster } = context;
@@ -11,7 +11,7 @@ export function contextWithActive(calls: Partial<VaultNode>): ActionContext {
   return { ...context, cluster: { ...cluster, activeNode } };
 }
 
-/** A streamed answer of this text. */
+/** A streamed response of this text. */
 export async function streamOf(text: string): ReturnType<VaultNode["stream"]> {
   const body = (async function* () {
     yield await Promise.resolve(new TextEncoder().encode(text));

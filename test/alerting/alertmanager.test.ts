@@ -56,7 +56,7 @@ describe("the client of Alertmanager", () => {
     expect(second.received).toEqual([]);
   });
 
-  it("begins with the address that answered last", async () => {
+  it("begins with the address that responded last", async () => {
     await using first = await startRawServer(json(503, {}));
     await using second = await startRawServer(json(200, []));
     const client = clientOf([first.address, second.address]);
@@ -65,7 +65,7 @@ describe("the client of Alertmanager", () => {
     expect([first.received.length, second.received.at(-1)?.url]).toEqual([1, "/api/v2/silence/a-1"]);
   });
 
-  it("names every address and its cause when none answers, and follows no redirect", async () => {
+  it("names every address and its cause when none responds, and follows no redirect", async () => {
     await using target = await startRawServer(json(200, []));
     await using first = await startRawServer(json(302, {}, { location: target.address }));
     await using second = await startRawServer(json(401, {}));

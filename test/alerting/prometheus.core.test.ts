@@ -21,7 +21,7 @@ const SHORT_MS = 300;
 const LONG_MS = 10_000;
 const NEVER = new AbortController().signal;
 
-const ASKS: readonly {
+const REQUESTS: readonly {
   readonly name: string;
   readonly ask: (api: PrometheusApi, signal: AbortSignal) => Promise<unknown>;
 }[] = [
@@ -44,8 +44,8 @@ function clientOf(url: string, options: Partial<PrometheusOptions> = {}): Promet
   return client;
 }
 
-async function failureOf(asked: Promise<unknown>): Promise<FailureError> {
-  const thrown = await asked.then(
+async function failureOf(pending: Promise<unknown>): Promise<FailureError> {
+  const thrown = await pending.then(
     () => undefined,
     (error: unknown) => error,
   );
@@ -53,7 +53,7 @@ async function failureOf(asked: Promise<unknown>): Promise<FailureError> {
   return thrown as FailureError;
 }
 
-describe.each(ASKS)("a client's $name", ({ ask }) => {
+describe.each(REQUESTS)("a client's $name", ({ ask: request }) => {
   it.each(faults)("says why when the server $name", async ({ start, reasons }) => {
     await using server = await start();
     const timeoutMs = reasons.every((reason) => reason === "timeout") ? SHORT_MS : LONG_MS;
@@ -62,7 +62,7 @@ describe.each(ASKS)("a client's $name", ({ ask }) => {
       ...LOGIN,
     });
 
-    const { reason, message } = await failureOf(ask(client, NEVER));
+    const { reason, message } = await failureOf(request(client, NEVER));
 
     expect(reasons).toContain(reason);
     expect(message).toMatch(/^cannot ask Prometheus at http:\/\/127\.0\.0\.1:\d+: .+; .+/u);
@@ -72,7 +72,7 @@ describe.each(ASKS)("a client's $name", ({ ask }) => {
   it("says that nothing listens, and to check", async () => {
     const server = await startListener();
     await server[Symbol.asyncDispose]();
-    const failure = await failureOf(ask(clientOf(server.address), NEVER));
+    const failure = await failureOf(request(clientOf(server.address), NEVER));
     expect(failure).toMatchObject({
       reason: "unreachable",
       retryable: true,
@@ -85,7 +85,7 @@ describe.each(ASKS)("a client's $name", ({ ask }) => {
     await using server = await startRedirecting(elsewhere.address);
     const client = clientOf(server.address, LOGIN);
 
-    const failure = await failureOf(ask(client, NEVER));
+    const failure = await failureOf(request(client, NEVER));
 
     expect(failure).toMatchObject({ reason: "refused", message: expect.stringContaining(elsewhere.address) });
     expect(elsewhere.seen).toEqual([]);
@@ -94,17 +94,19 @@ describe.each(ASKS)("a client's $name", ({ ask }) => {
   it("ends when its signal ends, before and while it waits", async () => {
     const [silent] = faults;
     await using server = await (silent as (typeof faults)[number]).start();
-    expect(await failureOf(ask(clientOf(server.address), AbortSignal.abort()))).toMatchObject({ reason: "aborted" });
+    expect(await failureOf(request(clientOf(server.address), AbortSignal.abort()))).toMatchObject({
+      reason: "aborted",
+    });
 
     const abort = new AbortController();
-    const asked = failureOf(ask(clientOf(server.address), abort.signal));
+    const pending = failureOf(request(clientOf(server.address), abort.signal));
     abort.abort();
-    expect(await asked).toMatchObject({ reason: "aborted", retryable: true });
+    expect(await pending).toMatchObject({ reason: "aborted", retryable: true });
   });
 
-  it("asks nobody when the token cannot be read", async () => {
+  it("sends no request when the token cannot be read", async () => {
     await using server = await startListener();
-    const failure = await failureOf(ask(clientOf(server.address, { token: { env: "UNSET" } }), NEVER));
+    const failure = await failureOf(request(clientOf(server.address, { token: { env: "UNSET" } }), NEVER));
     expect(failure).toMatchObject({ reason: "not-found", message: expect.stringContaining("variable UNSET") });
     expect(server.seen).toEqual([]);
   });
@@ -112,8 +114,8 @@ describe.each(ASKS)("a client's $name", ({ ask }) => {
 
 describe("a client's request", () => {
   it("posts the query to the API below its path, with the token and a time-out", async () => {
-    const answer = { status: "success", data: { resultType: "vector", result: [] } };
-    await using server = await startRawServer(json(200, answer));
+    const response = { status: "success", data: { resultType: "vector", result: [] } };
+    await using server = await startRawServer(json(200, response));
     const client = clientOf(`${server.address}/prom/`, LOGIN);
 
     await client.query('up{job="vault"} > 0', { signal: NEVER });
@@ -136,14 +138,14 @@ describe("a client's request", () => {
   });
 
   it("has no authorization without a token", async () => {
-    const answer = { status: "success", data: { resultType: "scalar", result: [1, "2"] } };
-    await using server = await startRawServer(json(200, answer));
+    const response = { status: "success", data: { resultType: "scalar", result: [1, "2"] } };
+    await using server = await startRawServer(json(200, response));
     await clientOf(server.address).query("2", { signal: NEVER });
     expect(server.received[0]?.headers).not.toHaveProperty("authorization");
   });
 });
 
-describe("a client's answer", () => {
+describe("a client's response", () => {
   const LABELS = { node: "vault-0" };
   it.each([
     {
@@ -205,7 +207,7 @@ describe("a client's answer", () => {
     { status: 401, reason: "denied", advice: "prometheus.token" },
     { status: 403, reason: "denied", advice: "prometheus.token" },
     { status: 404, reason: "not-found", advice: "must end before /api" },
-  ])("gives advice when something in front answers $status", async ({ status, reason, advice }) => {
+  ])("gives advice when a proxy returns $status", async ({ status, reason, advice }) => {
     await using server = await startRawServer(json(status, { message: "no" }));
     const failure = await failureOf(clientOf(server.address).query("x", { signal: NEVER }));
     expect(failure).toMatchObject({ reason, message: expect.stringContaining(advice) });
@@ -213,8 +215,8 @@ describe("a client's answer", () => {
 
   it("is refused when it is larger than the limit, though it is good", async () => {
     const metric = { long: "x".repeat(2_000_000) };
-    const answer = { status: "success", data: { resultType: "vector", result: [{ metric, value: [1, "1"] }] } };
-    await using server = await startRawServer(json(200, answer));
+    const response = { status: "success", data: { resultType: "vector", result: [{ metric, value: [1, "1"] }] } };
+    await using server = await startRawServer(json(200, response));
     const failure = await failureOf(clientOf(server.address).query("x", { signal: NEVER }));
     expect(failure).toMatchObject({ reason: "too-large", message: expect.stringContaining("aggregate the query") });
   });
@@ -226,9 +228,9 @@ describeWith(["openssl"], "a client of a Prometheus with TLS", () => {
     const authority = await createCertificateAuthority(directory.path, "prometheus");
     const { certFile, keyFile } = await authority.issue("127.0.0.1");
     const certificate = { cert: await readFile(certFile), key: await readFile(keyFile) };
-    const answer = { status: "success", data: { resultType: "scalar", result: [1, "1"] } };
+    const response = { status: "success", data: { resultType: "scalar", result: [1, "1"] } };
     await using server = await startRawServer(
-      json(200, answer),
+      json(200, response),
       (listener) => createServer(certificate, listener),
       "https",
     );

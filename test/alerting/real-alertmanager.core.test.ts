@@ -153,8 +153,8 @@ async function silence(alertmanager: string): Promise<() => Promise<unknown>> {
     comment: "repair",
   });
   const headers = { "content-type": "application/json" };
-  const answer = await fetch(`${alertmanager}/api/v2/silences`, { method: "POST", headers, body });
-  const { silenceID } = (await answer.json()) as { silenceID: string };
+  const response = await fetch(`${alertmanager}/api/v2/silences`, { method: "POST", headers, body });
+  const { silenceID } = (await response.json()) as { silenceID: string };
   return async () => await fetch(`${alertmanager}/api/v2/silence/${silenceID}`, { method: "DELETE" });
 }
 

@@ -12,7 +12,7 @@ import { temporaryDirectory } from "../support/temporary-directory.ts";
 const TOKEN = "a-token-for-the-webhook";
 const GROUPS = 500;
 
-/** How many notifications an Alertmanager saw answered with 200. It sends the end of a group only after one. */
+/** How many of an Alertmanager's notifications got a 200. It sends a group's resolution only after one did. */
 async function countTaken(address: string): Promise<number> {
   const page = await (await fetch(`${address}/metrics`)).text();
   const read = (name: string): number =>

@@ -40,7 +40,7 @@ describe("the watch", () => {
     expect([await alerts(), notified]).toEqual([[`resolved ${alert}`], ["firing", "resolved"]]);
   });
 
-  it("counts from a node's stop, and then asks autopilot afresh", async () => {
+  it("counts from a node's stop, and then queries autopilot again", async () => {
     const { see, alerts, looks: polls } = watchWorld();
     await see(JUST_STOPPED, 20);
     await see(STOPPED, 5);

@@ -49,8 +49,8 @@ async function start(changes: Partial<AlertmanagerOptions> = {}) {
 describe("a group from Alertmanager", () => {
   it("is stored, passed on, and acknowledged with 200", async () => {
     const { alerts, told: notified, post } = await start();
-    const answer = await post(payload());
-    expect([answer.status, await answer.json()]).toEqual([200, { stored: true, alerts: 1 }]);
+    const response = await post(payload());
+    expect([response.status, await response.json()]).toEqual([200, { stored: true, alerts: 1 }]);
     const group: AlertGroup = {
       key: KEY,
       status: "firing",
@@ -71,7 +71,7 @@ describe("a group from Alertmanager", () => {
     expect(notified).toEqual([group]);
   });
 
-  it("is in the store before the answer, and told after it", async () => {
+  it("is stored before the response, and passed on after it", async () => {
     const order: string[] = [];
     const { alerts: memory } = createMemoryStore();
     const store = { ...memory, put: async (group: AlertGroup) => void (await memory.put(group), order.push("stored")) };
@@ -185,10 +185,10 @@ describe("a stranger", () => {
     { name: "with an empty token", authorization: "Bearer " },
   ])("$name is refused with 401, and nothing is stored or passed on", async ({ authorization }) => {
     const { alerts, told: notified, post } = await start();
-    const answer = await post(payload(), { authorization });
-    expect(answer.status).toBe(401);
-    expect(answer.headers.get("www-authenticate")).toBe("Bearer");
-    expect(await answer.json()).toEqual({ error: expect.stringContaining("the bearer token is missing or wrong") });
+    const response = await post(payload(), { authorization });
+    expect(response.status).toBe(401);
+    expect(response.headers.get("www-authenticate")).toBe("Bearer");
+    expect(await response.json()).toEqual({ error: expect.stringContaining("the bearer token is missing or wrong") });
     expect(await alerts.list()).toEqual([]);
     expect(notified).toEqual([]);
   });
@@ -222,7 +222,7 @@ describe("a webhook with a login", () => {
     { name: "another user with the password", headers: basic("prometheus:pass:wört"), status: 401 },
     { name: "the beginning of the password", headers: basic("alertmanager:pass"), status: 401 },
     { name: "a bearer token", headers: {}, status: 401 },
-  ])("answers $name with $status", async ({ headers, status }) => {
+  ])("responds to $name with $status", async ({ headers, status }) => {
     const { alerts, post } = await start({ token: undefined, basicAuth });
     expect((await post(payload(), headers)).status).toBe(status);
     expect(await alerts.list()).toHaveLength(status === 200 ? 1 : 0);
@@ -238,15 +238,15 @@ describe("a webhook with a login", () => {
     expect((await post(payload())).status).toBe(200);
     expect((await post(payload(), basic("alertmanager:pass:wört"))).status).toBe(200);
 
-    const answer = await post(payload(), basic("canary:canary"));
-    expect(answer.headers.get("www-authenticate")).toBe('Bearer, Basic realm="sealwatch webhook"');
-    const said = (await answer.text()) + JSON.stringify(warned);
+    const response = await post(payload(), basic("canary:canary"));
+    expect(response.headers.get("www-authenticate")).toBe('Bearer, Basic realm="sealwatch webhook"');
+    const said = (await response.text()) + JSON.stringify(warned);
     expect(said).toMatch(/the bearer token or the login is missing or wrong.*alertmanager[.]basicAuth/u);
     expect(said).not.toMatch(/canary|wört/u);
   });
 });
 
-describe("a webhook that asks for a certificate", () => {
+describe("a webhook that requires a certificate", () => {
   it.each([
     { name: "needs nothing else", changes: { token: undefined }, refusal: undefined, status: 200 },
     { name: "needs the token too, if it has one", changes: {}, refusal: undefined, status: 401 },
@@ -304,17 +304,17 @@ describe("a payload that is not Alertmanager's", () => {
     },
   ])("is refused with 400 and a reason: $name", async ({ body, why }) => {
     const { alerts, post } = await start();
-    const answer = await post(body);
-    expect(answer.status).toBe(400);
-    expect(await answer.json()).toEqual({ error: expect.stringContaining(why) });
+    const response = await post(body);
+    expect(response.status).toBe(400);
+    expect(await response.json()).toEqual({ error: expect.stringContaining(why) });
     expect(await alerts.list()).toEqual([]);
   });
 
   it("is refused with 413 above 8 MiB", async () => {
     const { post } = await start();
-    const answer = await post(payload({ externalURL: "x".repeat(8 * 1024 * 1024) }));
-    expect(answer.status).toBe(413);
-    expect(await answer.json()).toEqual({ error: expect.stringMatching(/above 8 MiB; .*group_by$/u) });
+    const response = await post(payload({ externalURL: "x".repeat(8 * 1024 * 1024) }));
+    expect(response.status).toBe(413);
+    expect(await response.json()).toEqual({ error: expect.stringMatching(/above 8 MiB; .*group_by$/u) });
   });
 });
 
@@ -343,7 +343,7 @@ describe("a refused webhook", () => {
 
 describe("a failure on our side", () => {
   it.each([
-    // Alertmanager showed its token by then, and writes the answer to its log.
+    // Alertmanager showed its token by then, and writes the response to its log.
     { name: "the store cannot write", says: /cannot store the alerts: cannot /u, changes: { store: failingStore() } },
     {
       name: "the token cannot be read",
@@ -354,11 +354,11 @@ describe("a failure on our side", () => {
         },
       },
     },
-  ])("is answered with 503, so that Alertmanager tries again, when $name", async ({ changes, says }) => {
+  ])("gets a 503, so that Alertmanager tries again, when $name", async ({ changes, says }) => {
     const { told: notified, logged, post } = await start(changes);
-    const answer = await post(payload());
-    expect(answer.status).toBe(503);
-    expect(await answer.text()).toMatch(says);
+    const response = await post(payload());
+    expect(response.status).toBe(503);
+    expect(await response.text()).toMatch(says);
     expect(logged).toMatchObject([{ message: "alert group was not stored", facts: { reason: "denied" } }]);
     expect(notified).toEqual([]);
   });

@@ -185,7 +185,7 @@ describeWith(
       );
     });
 
-    it("hand sealwatch what a runbook answers, and nothing about itself", async () => {
+    it("send sealwatch the alerts that have a runbook, and none about itself", async () => {
       const groups = await receivers.alerts.list();
 
       expect(groups.map(({ alerts }) => `${alerts.length} ${alerts[0]?.labels["alertname"]}`).toSorted()).toEqual([

@@ -24,7 +24,7 @@ const ACCESS = [
   },
 ];
 
-describeWith(["openbao", "openssl"], "a locked namespace of a real OpenBao, which answers 503,", () => {
+describeWith(["openbao", "openssl"], "a locked namespace of a real OpenBao, which returns 503,", () => {
   const resources = new AsyncDisposableStack();
   let bao: OpenBaoCluster;
 

@@ -36,10 +36,10 @@ function runbookOf({ runbook = "" }: Readonly<Record<string, string>>): string {
   return runbook.replace(/^\{\{ if \$labels.vault_node \}\}([a-z-]+).*/u, "$1");
 }
 
-/** Of the alerts about sealwatch itself, a runbook answers those about its token for a cluster. */
+/** Of the alerts about sealwatch itself, a runbook handles those about its token for a cluster. */
 const OF_ITS_TOKEN = new Set(["SealwatchCollectorFailing", "SealwatchTokenEndsSoon"]);
-const unanswered = rules.filter(({ alert }) => alert.startsWith("Sealwatch") && !OF_ITS_TOKEN.has(alert));
-const answered = rules.filter((rule) => !unanswered.includes(rule));
+const withoutRunbook = rules.filter(({ alert }) => alert.startsWith("Sealwatch") && !OF_ITS_TOKEN.has(alert));
+const withRunbook = rules.filter((rule) => !withoutRunbook.includes(rule));
 /** Written from the problems, whose runbooks are found by the label alone. */
 const written = new Set((await readRules("problems")).map(({ alert }) => alert));
 
@@ -140,7 +140,7 @@ describe.each(SUBJECTS)("the cases of %s", (subject) => {
   });
 });
 
-describe.each(answered)("$alert, which a runbook answers,", ({ alert, labels, annotations }) => {
+describe.each(withRunbook)("$alert, which has a runbook,", ({ alert, labels, annotations }) => {
   it("names the runbook and links to it", () => {
     expect(Object.keys(labels).toSorted()).toEqual(["runbook", "severity"]);
     expect(annotations["runbook_url"]).toContain(
@@ -164,7 +164,7 @@ describe.each(answered)("$alert, which a runbook answers,", ({ alert, labels, an
   });
 });
 
-describe.each(unanswered)("$alert, which no runbook answers,", ({ alert, labels, annotations }) => {
+describe.each(withoutRunbook)("$alert, which has no runbook,", ({ alert, labels, annotations }) => {
   it("is about sealwatch, names no runbook, so that it is not routed here, and links to the page of all clusters", () => {
     expect(Object.keys(labels)).toEqual(["severity"]);
     expect(annotations["runbook_url"]).toBe("{{ $externalLabels.sealwatch_url }}/");

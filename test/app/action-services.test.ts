@@ -31,9 +31,9 @@ describe("the services of a configuration", () => {
     await close();
   });
 
-  it("ask the configured Prometheus with its token, the configured target without one, and tell of configured backups and lists", async () => {
-    const answer = { status: "success", data: { resultType: "scalar", result: [1, "7"] } };
-    await using server = await startRawServer(json(200, answer));
+  it("query the configured Prometheus with its token, the configured target without one, and report configured backups and lists", async () => {
+    const response = { status: "success", data: { resultType: "scalar", result: [1, "7"] } };
+    await using server = await startRawServer(json(200, response));
     await using directory = await temporaryDirectory();
     await mkdir(join(directory.path, "nas"));
     await writeFile(join(directory.path, "nas", "vault.snap"), wholeSnapshot());

@@ -71,13 +71,13 @@ describe("startApp", () => {
     expect(child.output()).toMatch(says);
   });
 
-  it("takes what a stop twice asks for once", async () => {
+  it("stops only once when stop is called twice", async () => {
     const app = await startApp({ settings: await files.load(), env: {}, logger: silentLogger });
     await app.stop();
     await app.stop();
   });
 
-  it("loads runbooks anew when it is asked to, and answers whether they were good", async () => {
+  it("reloads runbooks on request, and reports whether they were valid", async () => {
     const app = await startApp({ settings: await files.load(), env: {}, logger: silentLogger });
     try {
       expect(await app.reload()).toBe(true);

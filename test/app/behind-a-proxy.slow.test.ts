@@ -18,9 +18,9 @@ const ADDRESS = /\s(?:(?:href|src|action|data-live)="|[\w-]+="(?=\/))(?<address>
 async function startProxy(target: string, path: string, strips: boolean) {
   const router = express.Router();
   router.use(path, async ({ url, originalUrl }, response) => {
-    const answer = await fetch(target + (strips ? url : originalUrl), { redirect: "manual" });
-    response.status(answer.status).type(answer.headers.get("content-type") ?? "text");
-    response.send(await answer.text());
+    const upstream = await fetch(target + (strips ? url : originalUrl), { redirect: "manual" });
+    response.status(upstream.status).type(upstream.headers.get("content-type") ?? "text");
+    response.send(await upstream.text());
   });
   router.use((_request, response) => void response.sendStatus(502));
   const { address, close } = await startHttpServer({ listen: "127.0.0.1:0", routers: [router] });
@@ -32,10 +32,10 @@ async function crawl(first: readonly string[], path: string): Promise<Record<str
   const urls = new Set(first);
   const statuses: Record<string, number> = {};
   for (const url of urls) {
-    const answer = await fetch(url);
+    const upstream = await fetch(url);
     const { pathname, search } = new URL(url);
-    statuses[pathname.replace(path, "") + search] = answer.status;
-    for (const { groups } of (await answer.text()).matchAll(ADDRESS)) {
+    statuses[pathname.replace(path, "") + search] = upstream.status;
+    for (const { groups } of (await upstream.text()).matchAll(ADDRESS)) {
       const found = new URL((groups?.["address"] ?? "").replaceAll("&amp;", "&"), url);
       if (found.origin === new URL(url).origin) urls.add(found.href);
     }

@@ -30,7 +30,7 @@ describe("createCleanup", () => {
     expect(log).toEqual(["between"]);
   });
 
-  it("does the work once, however often it is asked, even at the same time", async () => {
+  it("does the work once, however often it is called, even at the same time", async () => {
     const { cleanup, log } = created();
     cleanup.add(() => void log.push("done"));
     await Promise.all([cleanup.run(), cleanup.run()]);

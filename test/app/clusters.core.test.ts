@@ -57,7 +57,7 @@ describe("openClusters", () => {
     expect(refusal).toMatch(/asks again in [\d.]+s/u);
   });
 
-  it("asks nobody before it is told to, and then has the nodes that were found", async () => {
+  it("sends no request before discovery starts, and then has the discovered nodes", async () => {
     await using server = await startRawServer(json(503, SEALED));
     await using clusters = open([foundByDns(server)]);
     const cluster = clusters.byName.get("prod");
@@ -71,14 +71,14 @@ describe("openClusters", () => {
     expect(await cluster?.nodes[0]?.health()).toMatchObject({ sealed: true });
   });
 
-  it("does not wait for a source that does not answer", async () => {
-    const asked = Promise.withResolvers<void>();
-    await using server = await startRawServer(() => asked.resolve());
+  it("does not wait for a source that does not respond", async () => {
+    const requested = Promise.withResolvers<void>();
+    await using server = await startRawServer(() => requested.resolve());
     const discovery = { type: "kubernetes", namespace: "vault", kubeconfigFile: await kubeconfigFor(server) };
     await using clusters = open([Cluster.parse({ name: "prod", discovery })]);
 
     // On a busy machine the request leaves only after `discover` has stopped waiting.
-    await Promise.all([clusters.discover(), asked.promise]);
+    await Promise.all([clusters.discover(), requested.promise]);
 
     expect(clusters.byName.get("prod")?.discovery?.status()).toEqual({ stale: true, lastSuccessAt: undefined });
   });

@@ -58,9 +58,9 @@ describe("a reload of the exporter", () => {
 
     const modules = { quick: { collectors: ["node"], timeout: "1s" } };
     await files.change({ exporter: { collectors: ["node", "leadership"], compatMetrics: true, modules } });
-    const answer = await fetch(`${app.address}/-/reload`, { method: "POST" });
+    const response = await fetch(`${app.address}/-/reload`, { method: "POST" });
 
-    expect([answer.status, await answer.text()]).toEqual([200, "reloaded\n"]);
+    expect([response.status, await response.text()]).toEqual([200, "reloaded\n"]);
     const after = await page(`${app.address}/metrics`);
     expect(collectorsOn(after)).toEqual(["node", "leadership", "compat"]);
     expect(after).toContain(`vault_up{vault_cluster="prod",vault_node="vault-0"} 0\n`);
@@ -72,10 +72,10 @@ describe("a reload of the exporter", () => {
     const { app, files } = await start({ exporter: { collectors: ["node"] } });
 
     await files.change({ exporter: { collectors: ["nod"] } });
-    const answer = await fetch(`${app.address}/-/reload`, { method: "PUT" });
+    const response = await fetch(`${app.address}/-/reload`, { method: "PUT" });
 
-    expect(answer.status).toBe(500);
-    expect(await answer.text()).toMatch(
+    expect(response.status).toBe(500);
+    expect(await response.text()).toMatch(
       /^not everything was reloaded; the last good set stays:\n\S+sealwatch\.yaml:\d+:\d+: .*did you mean "node"\?/u,
     );
     const after = await page(`${app.address}/metrics`);
@@ -192,7 +192,7 @@ describeWith(["openssl", "prometheus"], "a protected exporter", () => {
     expect(await value(`min_over_time((${isFine})[10s:1s])`)).toBeGreaterThanOrEqual(1);
   });
 
-  it("leaves the webhook its own token, and asks for no login there", async () => {
+  it("leaves the webhook its own token, and requires no login there", async () => {
     const { app, directory } = await start(
       async (path) => {
         await protect(path);
@@ -203,8 +203,8 @@ describeWith(["openssl", "prometheus"], "a protected exporter", () => {
     );
     const ca = await readFile(join(directory.path, "ca.crt"));
     const post = async (headers: Record<string, string>): Promise<number> => {
-      const asking = request(`${app.address}/alertmanager`, { method: "POST", ca, headers, agent: false }).end("{}");
-      const [response] = (await once(asking, "response")) as [{ statusCode: number; resume: () => void }];
+      const outgoing = request(`${app.address}/alertmanager`, { method: "POST", ca, headers, agent: false }).end("{}");
+      const [response] = (await once(outgoing, "response")) as [{ statusCode: number; resume: () => void }];
       response.resume();
       return response.statusCode;
     };

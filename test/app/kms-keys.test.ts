@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { kmsKeys } from "../../src/actions/checks/kms-keys.ts";
-import { ASK_MS, createKeyServices, createKeyWatches } from "../../src/app/kms-keys.ts";
+import { KMS_TIMEOUT_MS, createKeyServices, createKeyWatches } from "../../src/app/kms-keys.ts";
 import { KmsKey } from "../../src/config/sections/kms-key.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
@@ -13,12 +13,12 @@ const key = (name: string, endpoint: string) =>
 
 describe("the question to the key services", () => {
   it("gives up on the description and the round trip before a runbook's step gives up on it", () => {
-    expect(kmsKeys.readWithinMs).toBeGreaterThan(2 * ASK_MS);
+    expect(kmsKeys.readWithinMs).toBeGreaterThan(2 * KMS_TIMEOUT_MS);
   });
 });
 
 describe("the watches of KMS keys", () => {
-  it("ask with the configured keys, and a reload keeps what an unchanged one knows", async () => {
+  it("query with the configured keys, and a reload keeps what an unchanged one knows", async () => {
     const signed: string[] = [];
     await using server = await serveHttp((response, { headers }) => {
       signed.push(headers.authorization ?? "");
@@ -50,15 +50,15 @@ describe("the key services of the check", () => {
   const { signal } = new AbortController();
   const env = { ID: "AKIACONFIGURED", SECRET: "secret" };
 
-  it("ask again for each question, about the keys that are configured then", async () => {
+  it("query anew for each request, about the currently configured keys", async () => {
     await using server = await serveHttp((response) => void response.end('{"KeyMetadata":{"KeyState":"Disabled"}}'));
     const config = { clusters: [{ name: "prod", kmsKeys: [key("old", server.endpoint)] }] };
-    const { ask } = createKeyServices(config, { env });
+    const { request } = createKeyServices(config, { env });
 
-    const before = await ask("prod", { signal });
+    const before = await request("prod", { signal });
     config.clusters = [{ name: "prod", kmsKeys: [key("new", server.endpoint)] }];
 
-    expect([...before, ...(await ask("prod", { signal })), ...(await ask("stage", { signal }))]).toMatchObject([
+    expect([...before, ...(await request("prod", { signal })), ...(await request("stage", { signal }))]).toMatchObject([
       { name: "old", condition: "disabled" },
       { name: "new", condition: "disabled" },
     ]);
@@ -67,9 +67,12 @@ describe("the key services of the check", () => {
   it("end at an abort, and do not call that an unreachable service", async () => {
     const ends = new AbortController();
     await using server = await serveHttp(() => ends.abort());
-    const { ask } = createKeyServices({ clusters: [{ name: "prod", kmsKeys: [key("a", server.endpoint)] }] }, { env });
+    const { request } = createKeyServices(
+      { clusters: [{ name: "prod", kmsKeys: [key("a", server.endpoint)] }] },
+      { env },
+    );
 
-    await expect(ask("prod", ends)).rejects.toMatchObject({ reason: "aborted" });
+    await expect(request("prod", ends)).rejects.toMatchObject({ reason: "aborted" });
   });
 
   it("never call a key missing, which pages, because a file of sealwatch is", async () => {
@@ -85,7 +88,9 @@ describe("the key services of the check", () => {
       { transit: { ...transit, tls: { caFile: file } } },
     ].map((provider) => KmsKey.parse({ name: "unseal", ...provider }));
 
-    const reports = await createKeyServices({ clusters: [{ name: "prod", kmsKeys }] }, { env }).ask("prod", { signal });
+    const reports = await createKeyServices({ clusters: [{ name: "prod", kmsKeys }] }, { env }).request("prod", {
+      signal,
+    });
 
     expect(reports.map(({ condition, says }) => [condition, says])).toEqual(
       kmsKeys.map(() => [expect.stringMatching(/^(?:denied|unknown)$/u), expect.stringContaining(file)]),

@@ -18,7 +18,7 @@ const onCall = (email: string, id: string) => ({
 });
 
 /** By `Authorization` and path. The shapes are those of the services' API references. */
-const ANSWERS: Record<string, object> = {
+const RESPONSES: Record<string, object> = {
   [`Token token=${KEY} /oncalls?schedule_ids[]=PI7DH85&include[]=users&limit=25`]: {
     oncalls: [onCall("Dave@Example.com", "PI7DH85"), onCall("alice@example.com", "POTHER1")],
     more: false,
@@ -30,8 +30,8 @@ const ANSWERS: Record<string, object> = {
 };
 
 const server = createServer(({ headers, url }, response) => {
-  const answer = ANSWERS[`${headers.authorization} ${url}`];
-  response.writeHead(answer === undefined ? 401 : 200).end(JSON.stringify(answer ?? {}));
+  const body = RESPONSES[`${headers.authorization} ${url}`];
+  response.writeHead(body === undefined ? 401 : 200).end(JSON.stringify(body ?? {}));
 });
 let url: string;
 beforeAll(async () => {

@@ -36,22 +36,22 @@ const token = (sub: string, more: Partial<Identity> = {}): Identity => ({
 /** A run at a gate for two. A request gives the refusal, or undefined. */
 function gateOf({ people }: PeopleWorld, starter: Actor) {
   let run = play([{ ...start, by: starter }, ...toGate.slice(1)]).run as OpenRun;
-  const ask = (command: RunCommand) => {
+  const send = (command: RunCommand) => {
     const decision = decide(command, run, program);
     if ("refused" in decision) return decision.refused;
     run = replay(decision.events, run) as OpenRun;
     return undefined;
   };
   return {
-    approve: (by: Actor, more = {}) => ask({ type: "approve", at, gateId: "remove.1", phrase: "prod", by, ...more }),
-    takeCharge: (by: Actor) => ask({ type: "assign", at, by, to: { id: by.id, name: by.name } }),
+    approve: (by: Actor, more = {}) => send({ type: "approve", at, gateId: "remove.1", phrase: "prod", by, ...more }),
+    takeCharge: (by: Actor) => send({ type: "assign", at, by, to: { id: by.id, name: by.name } }),
     /** "called", or what the new gate says. */
     call: async (breakGlassRole?: Role) => {
       const [effect] = effects(run);
       if (effect?.type !== "preconditions") return "not approved";
       const rights = { people: await Promise.all((effect.people ?? []).map(people.again)), breakGlassRole };
       const outcome = { ok: true, value: { ...reading().value, rights } } as const;
-      ask({ type: "record-preconditions", at, step: "remove", holder: run.driver, outcome });
+      send({ type: "record-preconditions", at, step: "remove", holder: run.driver, outcome });
       return run.attempts > 0 ? "called" : run.gates.at(-1)?.gate.differences.join("; ");
     },
   };

@@ -85,11 +85,11 @@ describe("runbooks.directories", () => {
       },
     );
     const { runbooks } = await own.load();
-    const answer = (alertname: string, label: string) =>
+    const runbookFor = (alertname: string, label: string) =>
       matchGroup({ alerts: [{ ...ALERT, labels: { alertname, runbook: label } }] }, runbooks)?.runbook;
-    expect(answer("VaultNodeSealed", "sealed-node")).toBe("second");
-    expect(answer("VaultNodeSealed", "first")).toBe("first");
-    expect(answer("VaultNoActiveNode", "no-leader")).toBe("no-leader");
+    expect(runbookFor("VaultNodeSealed", "sealed-node")).toBe("second");
+    expect(runbookFor("VaultNodeSealed", "first")).toBe("first");
+    expect(runbookFor("VaultNoActiveNode", "no-leader")).toBe("no-leader");
   });
 
   it("takes a new folder at a reload, and keeps its replacement while it cannot be read", async () => {

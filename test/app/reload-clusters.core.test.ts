@@ -8,7 +8,7 @@ import { writeSettings } from "./settings-files.ts";
 const SEALED = { initialized: true, sealed: true, standby: true, server_time_utc: 1, version: "2.7.2" };
 
 describe("a reload of the clusters", () => {
-  it("watches what was added, leaves what was taken out, and asks for no restart", async () => {
+  it("watches added clusters, drops removed ones, and needs no restart", async () => {
     await using vault = await startRawServer(json(503, SEALED));
     const cluster = (name: string, address: string) => ({ name, nodes: [{ name: "vault-0", address }] });
     await using directory = await temporaryDirectory();

@@ -44,7 +44,7 @@ describe("createReloadable", () => {
     }
   });
 
-  it("knows the groups of the moment, which gates of runbooks ask for", async () => {
+  it("uses the current groups for the gates of runbooks", async () => {
     await using world = await begin();
     const { files, reloadable, entries } = world;
     const runbook = files.runbook.replace("sealed-node", "lost-peer");

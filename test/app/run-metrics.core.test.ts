@@ -11,7 +11,7 @@ describe("/metrics of the program", () => {
     const settings = await (await writeSettings(directory.path)).load();
     const app = await startWholeApp({ settings, env: {}, logger: silentLogger });
     try {
-      await app.core.runs.ask({
+      await app.core.runs.request({
         type: "approve",
         runId: "R404",
         gateId: "none",
@@ -39,12 +39,12 @@ describe("/metrics of the program", () => {
     try {
       const inputs = { cluster: "prod", node: "vault-0" };
       const by = { id: "bob", name: "bob", role: "approver", groups: [] } as const;
-      const answer = await app.core.runs.start({ runbook: "sealed-node", inputs, by, origin: { surface: "cli" } });
-      if (!answer.ok) throw new Error(answer.why);
-      const exported = await fetch(`${app.address}/runs/${answer.runId}/export.json`);
+      const result = await app.core.runs.start({ runbook: "sealed-node", inputs, by, origin: { surface: "cli" } });
+      if (!result.ok) throw new Error(result.why);
+      const exported = await fetch(`${app.address}/runs/${result.runId}/export.json`);
       expect(exported.status).toBe(200);
-      expect(await exported.json()).toMatchObject({ runId: answer.runId, verification: { whole: true } });
-      expect((await fetch(`${app.address}/runs/${answer.runId}/export.md`)).status).toBe(200);
+      expect(await exported.json()).toMatchObject({ runId: result.runId, verification: { whole: true } });
+      expect((await fetch(`${app.address}/runs/${result.runId}/export.md`)).status).toBe(200);
       expect((await fetch(`${app.address}/runs/R404/export.md`)).status).toBe(404);
     } finally {
       await app.stop();

@@ -29,7 +29,7 @@ describe("sealwatch serve", () => {
     expect(await serve.get("/")).toContain(`${join(directory.path, "no-such-folder")}:1:1: cannot be read`);
   });
 
-  it("watches the good cluster and answers, whatever is wrong with the parts beside it", async () => {
+  it("watches the good cluster and responds, whatever is wrong with the parts beside it", async () => {
     await using directory = await temporaryDirectory();
     const node = { name: "vault-0", address: "http://127.0.0.1:1" };
     const files = await writeSettings(directory.path, {

@@ -17,7 +17,7 @@ export type SettingsFiles = {
 
 export const FEW_RUNBOOKS = ["diagnose", "first-look", "lost-peer", "sealed-node"];
 
-/** Writes a configuration of one cluster of which nobody answers, and copies of some shipped runbooks. */
+/** Writes a configuration of one unreachable cluster, and copies of some shipped runbooks. */
 export async function writeSettings(
   directory: string,
   parts: object = {},
@@ -29,7 +29,7 @@ export async function writeSettings(
     listen: "127.0.0.1:0",
     store: { path: join(directory, "sealwatch.db") },
     runbooks: { directory: runbooks },
-    // Port 1 is closed: what asks it is refused at once.
+    // Port 1 is closed: connections are refused at once.
     clusters: [{ name: "prod", nodes: [{ name: "vault-0", address: "http://127.0.0.1:1" }] }],
     access: { people: [{ name: "bob", role: "approver", slack: "U0BOB" }] },
   };

@@ -39,7 +39,7 @@ async function atGate(change: Partial<Gate>, known: PeopleWorld = openPeopleWorl
   const world = await openWorld({}, { sameTime: true });
   await world.restart({
     config: { ...world.options.config, escalateTo: "S0MANAGERS" },
-    approvers: async (asked) => await slackApprovers(known.people, asked),
+    approvers: async (openGate) => await slackApprovers(known.people, openGate),
     accountOf: known.people.slackAccount,
   });
   world.runs.append("R1", started("R1"), ...gateOpened(change));

@@ -38,7 +38,7 @@ describe("syncAlertStatus", () => {
     expect(await notifications(runs, [group("g1", "firing"), group("g3", "resolved")])).toEqual([]);
   });
 
-  it("lets the program start when the store cannot be asked", async () => {
+  it("lets the program start when the store cannot be read", async () => {
     const errors: string[] = [];
     await syncAlertStatus({
       runs: { list: async () => await Promise.reject(new Error("no database")), noteAlert: async () => {} },
@@ -57,7 +57,7 @@ describe("redrawAlerts", () => {
     expect(drawn).toEqual(["g1"]);
   });
 
-  it("lets the reload go on when the store cannot be asked", async () => {
+  it("lets the reload go on when the store cannot be read", async () => {
     const alerts = { firing: async () => await Promise.reject(new Error("no disk")) };
     const redrawn = redrawAlerts({ alerts, slack: { publishAlert: () => {} }, logger: silentLogger });
     await expect(redrawn).resolves.toBeUndefined();

@@ -119,9 +119,9 @@ describe("/mcp", () => {
     const { use } = await overHttp("erin");
     const start = async () => await use("start_reading_run", { runbook: "first-look", inputs: { cluster: "prod" } });
 
-    const answers = await Promise.all(Array.from({ length: 12 }, start));
+    const results = await Promise.all(Array.from({ length: 12 }, start));
 
-    expect(answers.filter(({ refused }) => refused !== undefined)).toHaveLength(2);
+    expect(results.filter(({ refused }) => refused !== undefined)).toHaveLength(2);
   });
 });
 
@@ -129,7 +129,7 @@ it("the engine refuses an assistant's approval, should a tool ever pass one on",
   const { runId, approval } = await startToGate(world);
   const by = assistantOf({ id: "bob", name: "bob", role: "admin", groups: [] });
 
-  const answer = await world.app.core.runs.ask({ ...approval, type: "approve", runId, by });
+  const answer = await world.app.core.runs.request({ ...approval, type: "approve", runId, by });
 
   expect(answer).toMatchObject({ ok: false, why: "an assistant may only read; a person must do this" });
 });

@@ -19,7 +19,7 @@ async function callTool(name: string, inputs: object = INPUTS, earlierRuns: read
     publicUrl: "https://sealwatch.example",
   } as unknown as Reach;
   const tool = RUN_TOOLS.find((each) => each.name === name);
-  return { result: await tool?.answer(services, { runbook: runbook.id, inputs }, by), started: runs.started };
+  return { result: await tool?.handle(services, { runbook: runbook.id, inputs }, by), started: runs.started };
 }
 
 describe("the assistant's run tools", () => {

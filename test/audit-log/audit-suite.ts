@@ -90,11 +90,11 @@ export function leakedTokenSuite(product: ServerProduct): void {
     await writeFile(file("sealwatch.yaml"), stringify({ clusters, investigations: { directory: file("lists") } }));
   };
   const search = async (...args: readonly string[]) => {
-    const answer = await call(["audit-log", "search", "--config", file("sealwatch.yaml"), ...args]);
-    for (const text of [answer.out, answer.err])
+    const result = await call(["audit-log", "search", "--config", file("sealwatch.yaml"), ...args]);
+    for (const text of [result.out, result.err])
       for (const secret of [CANARY, ...Object.values(tokens).flatMap((held) => [held.token, held.accessor])])
         if (secret !== "") expect(text).not.toContain(secret);
-    return answer;
+    return result;
   };
   const searchJson = async (...args: readonly string[]) =>
     JSON.parse((await search("--json", ...args)).out) as {
@@ -104,7 +104,7 @@ export function leakedTokenSuite(product: ServerProduct): void {
       readonly actors: readonly Record<string, unknown>[];
     };
 
-  it("is found by what it touched in the time window, requests and answers counted once", async () => {
+  it("is found by what it touched in the time window, requests and responses counted once", async () => {
     const found = await searchJson("--file", file("audit.log"), ...within(window), "--path", "secret/", "--paths");
     expect(found).toMatchObject({ requests: 5, errors: 1, unreadable: 0 });
     expect(found.actors).toMatchObject([
@@ -165,8 +165,8 @@ export function leakedTokenSuite(product: ServerProduct): void {
     { name: "a value", args: () => ["--hash-of", file("leaked-token")] },
     { name: "a list", args: () => ["--display-name", "leaked", "--list", "other-salt"] },
   ])("is not taken for unused or ended when $name is asked for with the salt of another device", async ({ args }) => {
-    const asking = ["--device", "plain", "--token-file", file("investigator")];
-    const { code, err } = await search("--file", file("audit.log"), ...args(), ...asking);
+    const vaultFlags = ["--device", "plain", "--token-file", file("investigator")];
+    const { code, err } = await search("--file", file("audit.log"), ...args(), ...vaultFlags);
     expect([code, err]).toEqual([1, expect.stringContaining("search again with --device file-a")]);
     await expect(readFile(file("lists/prod/other-salt.json"))).rejects.toMatchObject({ code: "ENOENT" });
   });
@@ -182,8 +182,8 @@ export function leakedTokenSuite(product: ServerProduct): void {
   it("may be in the log of another device, says a search whose token may not list them", async () => {
     const policy = renderPolicy(INVESTIGATION_POLICY.filter(({ path }) => path !== "sys/audit"));
     await writeFile(file("no-devices"), await server.createToken(policy));
-    const asking = ["--hash-of", file("leaked-token"), "--device", "plain", "--token-file", file("no-devices")];
-    const { code, out } = await search("--file", file("audit.log"), ...asking);
+    const vaultFlags = ["--hash-of", file("leaked-token"), "--device", "plain", "--token-file", file("no-devices")];
+    const { code, out } = await search("--file", file("audit.log"), ...vaultFlags);
     expect([code, out]).toEqual([0, expect.stringContaining("is it the log of another device?")]);
   });
 

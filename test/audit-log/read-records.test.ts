@@ -41,7 +41,7 @@ const wrapped = (wrap: (line: string) => object): Buffer => fileOf(LINES.map((li
 const parsed = (wrap: (record: object) => object): Buffer => fileOf(RECORDS.map((each) => JSON.stringify(wrap(each))));
 const utf16 = (text: string): Buffer => Buffer.from(`\uFEFF${text}`, "utf16le");
 
-describe("a log gives the same answer", () => {
+describe("a log gives the same result", () => {
   const containerd = LINES.flatMap((line) => cri(line));
   const forms: Readonly<Record<string, Buffer>> = {
     "from containerd": fileOf(containerd),
@@ -162,7 +162,7 @@ describe("a line that cannot be read is reported with its number", () => {
   });
 });
 
-describe("an answer that is longer than what is held", () => {
+describe("a response that exceeds the line limit", () => {
   const { time, type, auth, request } = recordOf("lister");
   const response = { data: { keys: [LONG] } };
   const orders = {

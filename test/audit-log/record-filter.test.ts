@@ -6,7 +6,7 @@ import { createRecordMatcher, createValueFinder, type Match } from "../../src/au
 const tokenOf = (accessor: string): NamedToken => ({ accessor, displayName: "app", entityId: "" });
 
 function recordOf(given: Partial<AuditRecord>): AuditRecord {
-  const asked = {
+  const request = {
     type: "request",
     requestId: "1",
     at: 0,
@@ -17,7 +17,7 @@ function recordOf(given: Partial<AuditRecord>): AuditRecord {
     namespace: "",
   } as const;
   return {
-    ...asked,
+    ...request,
     actor: tokenOf(""),
     clientTokens: [],
     issuedToken: "",
@@ -29,7 +29,7 @@ function recordOf(given: Partial<AuditRecord>): AuditRecord {
 
 const hash = (digits: string): string => `hmac-sha256:${digits.padStart(64, "0")}`;
 
-/** Counts how often it is asked, and how many values are read out of it one by one. */
+/** Counts how often it is queried, and how many values are read out of it one by one. */
 class CountingSet extends Set<string> {
   looks = 0;
   override has(value: string): boolean {

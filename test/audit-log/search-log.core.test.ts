@@ -60,7 +60,7 @@ async function search(lines: readonly (string | Buffer)[], options: Partial<Sear
 }
 
 describe("what is counted in an audit log", () => {
-  it("is a request and its answer as one, whichever of them is there", async () => {
+  it("is a request and its response as one, whichever of them is there", async () => {
     const found = await search([...pair(), record(), record({ type: "response" })]);
     expect(found).toMatchObject({ requests: 3, errors: 0, lines: 4 });
     expect(found.actors).toMatchObject([{ requests: 3, mounts: { "secret/": 3 }, paths: { "secret/data/app": 3 } }]);
@@ -76,15 +76,15 @@ describe("what is counted in an audit log", () => {
     expect(await search([...own, ...own])).toMatchObject({ requests: 2, unreadable: 0 });
   });
 
-  it("is a refusal once, though request and answer both tell of it", async () => {
+  it("is a refusal once, though request and response both report it", async () => {
     const error = "1 error occurred:\n\t* permission denied\n\n";
     expect(await search([...pair({ error }), ...pair()])).toMatchObject({ requests: 2, errors: 1 });
   });
 
-  it("is a failure that only the answer tells of", async () => {
-    const [asked = "", answered = ""] = pair({ path: "sys/x" });
-    const failed = JSON.stringify({ ...(JSON.parse(answered) as object), error: "no" });
-    expect(await search([asked, failed])).toMatchObject({ requests: 1, errors: 1 });
+  it("is a failure that only the response reports", async () => {
+    const [requestLine = "", responseLine = ""] = pair({ path: "sys/x" });
+    const failed = JSON.stringify({ ...(JSON.parse(responseLine) as object), error: "no" });
+    expect(await search([requestLine, failed])).toMatchObject({ requests: 1, errors: 1 });
   });
 
   it("is first and last in time, in whatever order the files come", async () => {
@@ -99,17 +99,17 @@ describe("what is counted in an audit log", () => {
     expect(JSON.stringify(found)).not.toMatch(/canary|10\.1\.2\.3/u);
   });
 
-  it("is of whoever asked: the token in the answer to a login is one that was made", async () => {
+  it("belongs to the caller: the token in a login's response is an issued one", async () => {
     const id = "login";
     const made = { accessor: "hmac-sha256:new", display_name: "userpass-alice", entity_id: "e1" };
     const path = "auth/userpass/login/alice";
-    const asked = record({ id, accessor: "", path });
-    const answered = JSON.stringify({
+    const requestLine = record({ id, accessor: "", path });
+    const responseLine = JSON.stringify({
       ...(JSON.parse(record({ id, type: "response", accessor: "", path })) as object),
       auth: made,
       response: { auth: made },
     });
-    const found = await search([asked, answered]);
+    const found = await search([requestLine, responseLine]);
     expect(found.actors).toMatchObject([
       { accessor: "", requests: 1, issued: undefined },
       { accessor: "hmac-sha256:new", displayName: "userpass-alice", entityId: "e1", requests: 0, issued: { path } },
@@ -158,7 +158,7 @@ describe("lines that are no good", () => {
 describe("long lines", () => {
   const keys = (many: number) => ({ data: { keys: Array.from({ length: many }, (_, at) => `hmac-sha256:${at}`) } });
 
-  it("are read up to their answer when they are longer than what is held", async () => {
+  it("are read up to their response when they exceed the line limit", async () => {
     const long = record({ type: "response", operation: "list", response: keys(5000) });
     const found = await search([record(), long, record()], { longestLine: 2000 });
     expect(found).toMatchObject({

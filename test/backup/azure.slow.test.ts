@@ -78,7 +78,7 @@ describeWith(["azurite"], "a container of Azure Blob Storage", () => {
     expect(await keysOf(azureAt(azurite.endpoint, container))).toEqual([]);
   });
 
-  it("knows its own blob when the answer to the commit was lost", async () => {
+  it("knows its own blob when the response to the commit was lost", async () => {
     const container = await azurite.createContainer();
     let commits = 0;
     await using relay = await serveRelay(azurite.endpoint, ({ url }) =>

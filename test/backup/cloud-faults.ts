@@ -21,9 +21,9 @@ export type Cloud = {
   readonly at: (endpoint: string, more?: { limits?: CloudLimits; proxies?: ProxyVariables }) => BackupStorage;
   /** The entry of `backups` for it, and the variables that this names. */
   readonly entry: (endpoint: string) => { readonly backup: object; readonly env: Record<string, string> };
-  /** Answers with an error in the service's own form, whose text is `said`. */
+  /** Responds with an error in the service's own form, whose text is `said`. */
   readonly refuse: (response: ServerResponse, status: number, said: string) => void;
-  /** Answers with an empty page of a listing that goes on. */
+  /** Responds with an empty page of a listing that goes on. */
   readonly page: (response: ServerResponse, next: string) => void;
   /** What a write needs. */
   readonly right: string;
@@ -195,19 +195,19 @@ function misbehaving(open: () => Promise<Cloud>): void {
   const reasonsOf = async (storage: BackupStorage): Promise<ReadonlySet<string>> =>
     new Set(await Promise.all(everyCall(storage).map(async (call) => (await failureOf(call())).reason)));
 
-  const answering = async (type: string, body: string) =>
+  const respondingWith = async (type: string, body: string) =>
     await serveHttp((response, request) => {
       request.resume().on("end", () => response.writeHead(200, { "content-type": type }).end(body));
     });
 
   it("takes a page of HTML with status 200 for no success", async () => {
-    await using server = await answering("text/html", "<html><body>Please sign in</body></html>");
+    await using server = await respondingWith("text/html", "<html><body>Please sign in</body></html>");
 
     expect(await reasonsOf((await open()).at(server.endpoint))).toEqual(new Set(["invalid-answer"]));
   });
 
   it.each(["", '{"status":"ok"}'])("takes %j for no listing, no object, no upload and no copy", async (body) => {
-    await using server = await answering("application/json", body);
+    await using server = await respondingWith("application/json", body);
 
     for (const call of everyCall((await open()).at(server.endpoint)).slice(0, -1))
       expect(await failureOf(call())).toMatchObject({ reason: "invalid-answer" });
@@ -222,7 +222,7 @@ function misbehaving(open: () => Promise<Cloud>): void {
     await expect(keysOf(storage)).rejects.toThrow("nothing listens there (connection refused)");
   });
 
-  it("gives up on a server that never answers", async () => {
+  it("gives up on a server that never responds", async () => {
     await using server = await serveHttp(() => {});
 
     expect(await reasonsOf((await open()).at(server.endpoint, IMPATIENT))).toEqual(new Set(["timeout"]));
@@ -301,7 +301,7 @@ function misbehaving(open: () => Promise<Cloud>): void {
     if (how === "aborts") expect(await failureOf(pieces.next())).toMatchObject({ reason: "aborted" });
   });
 
-  it("does not take a whole object for the range that it asked for", async () => {
+  it("does not take a whole object for the range that it requested", async () => {
     const cloud = await open();
     await using relay = await serveRelay(
       cloud.endpoint,

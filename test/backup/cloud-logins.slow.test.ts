@@ -16,8 +16,8 @@ import { startTunnelProxy } from "../support/tunnel-proxy.ts";
 import { serveHttp } from "./fault-server.ts";
 
 /*
- * The SDKs read the process's environment, so each login has a process of its own. Every address that they would ask is
- * set to a stand-in, and the process can connect to loopback only.
+ * The SDKs read the process's environment, so each login has a process of its own. Every address that they would call
+ * is set to a stand-in, and the process can connect to loopback only.
  */
 const PROGRAM = `
   import { copyFileSync } from "node:fs";
@@ -46,7 +46,11 @@ const TENANT = "11111111-1111-1111-1111-111111111111";
 const CLIENT = "22222222-2222-2222-2222-222222222222";
 const RSA = generateKeyPairSync("rsa", { modulusLength: 2048 });
 
-type Asked = { readonly url: URL; readonly headers: IncomingMessage["headers"]; readonly form: URLSearchParams };
+type RecordedRequest = {
+  readonly url: URL;
+  readonly headers: IncomingMessage["headers"];
+  readonly form: URLSearchParams;
+};
 
 /** As Entra ID issues it, but for the signature. */
 function azureToken(): string {
@@ -74,7 +78,7 @@ function isSigned(assertion: string): boolean {
 const googleToken = (name: string) => ({ access_token: `canary-of-${name}`, expires_in: 3600, token_type: "Bearer" });
 
 /** The token services of both clouds, and a bucket without objects. */
-function answerTo({ url, form }: Asked): readonly [status: number, body: object] {
+function responseTo({ url, form }: RecordedRequest): readonly [status: number, body: object] {
   const path = url.pathname;
   if (path === "/key/token")
     return isSigned(form.get("assertion") ?? "") ? [200, googleToken("key")] : [400, { error: "invalid_grant" }];
@@ -112,21 +116,21 @@ function answerTo({ url, form }: Asked): readonly [status: number, body: object]
 
 describeWith(["azurite", "openssl"], "logins to Google and Azure", () => {
   const resources = new AsyncDisposableStack();
-  let asked: Asked[] = [];
+  let requests: RecordedRequest[] = [];
   let directory: string;
   let standIn: string;
   let azurite: { readonly endpoint: string; readonly newContainer: () => Promise<string> };
   let standIns: Record<string, string>;
 
-  const answer = async (response: ServerResponse, request: IncomingMessage): Promise<void> => {
+  const handle = async (response: ServerResponse, request: IncomingMessage): Promise<void> => {
     const { headers, method } = request;
     const one = { url: new URL(request.url ?? "", standIn), headers, form: new URLSearchParams(await text(request)) };
-    asked.push(one);
+    requests.push(one);
     if (one.url.pathname.startsWith("/copies/")) {
       const size = method === "HEAD" ? { "content-length": 2000 } : {};
       return void response.writeHead(method === "HEAD" ? 200 : 201, { "x-ms-request-id": "1", ...size }).end();
     }
-    const [status, body] = answerTo(one);
+    const [status, body] = responseTo(one);
     response
       .writeHead(status, { "content-type": "application/json", "metadata-flavor": "Google" })
       .end(JSON.stringify(body));
@@ -137,11 +141,11 @@ describeWith(["azurite", "openssl"], "logins to Google and Azure", () => {
     const { caFile, issue } = await createCertificateAuthority(directory, "clouds");
     const certificate = await issue("login");
     const [cert, key] = [await readFile(certificate.certFile), await readFile(certificate.keyFile)];
-    const server = createServer({ cert, key }, (request, response) => void answer(response, request));
+    const server = createServer({ cert, key }, (request, response) => void handle(response, request));
     await once(server.listen(0, "127.0.0.1"), "listening");
     resources.defer(() => void server.close());
     standIn = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
-    const metadata = resources.use(await serveHttp((response, request) => void answer(response, request))).endpoint;
+    const metadata = resources.use(await serveHttp((response, request) => void handle(response, request))).endpoint;
     const { endpoint, createContainer } = resources.use(await startAzurite({ ...certificate, caFile }));
     azurite = { endpoint, newContainer: async () => (await createContainer()).containerName };
     standIns = {
@@ -155,7 +159,7 @@ describeWith(["azurite", "openssl"], "logins to Google and Azure", () => {
       AZURE_POD_IDENTITY_AUTHORITY_HOST: metadata,
     };
   });
-  beforeEach(() => void (asked = []));
+  beforeEach(() => void (requests = []));
   afterAll(async () => await resources.disposeAsync());
 
   /** Gives the result of each step. Whatever else an SDK prints would be among them. */
@@ -169,11 +173,11 @@ describeWith(["azurite", "openssl"], "logins to Google and Azure", () => {
     await writeFile(join(directory, name), typeof content === "string" ? content : JSON.stringify(content, null, 2));
     return join(directory, name);
   };
-  const askedFor = (end: string) => asked.filter(({ url }) => url.pathname.replace(/\/$/u, "").endsWith(end));
+  const requestsTo = (end: string) => requests.filter(({ url }) => url.pathname.replace(/\/$/u, "").endsWith(end));
 
   describe("Google", () => {
     const gcs = (more: object = {}) => ({ gcs: { bucket: "bucket", endpoint: standIn, ...more } });
-    const tokensSent = () => askedFor("/b/bucket/o").map(({ headers }) => headers.authorization);
+    const tokensSent = () => requestsTo("/b/bucket/o").map(({ headers }) => headers.authorization);
     const keyOf = ({ privateKey }: typeof RSA) => ({
       type: "service_account",
       client_email: "backups@project.iam.example",
@@ -188,11 +192,11 @@ describeWith(["azurite", "openssl"], "logins to Google and Azure", () => {
       credential_source: { file: await file("subject", "canary-subject") },
     });
 
-    it("asks the metadata server by default, and keeps its token", async () => {
+    it("uses the metadata server by default, and caches its token", async () => {
       expect(await play(gcs(), "list list")).toEqual(["ok", "ok"]);
 
       expect(tokensSent()).toEqual(["Bearer canary-of-machine", "Bearer canary-of-machine"]);
-      expect(askedFor("/default/token")).toHaveLength(1);
+      expect(requestsTo("/default/token")).toHaveLength(1);
     });
 
     it("takes the file that GOOGLE_APPLICATION_CREDENTIALS names, and says so if it cannot", async () => {
@@ -249,10 +253,10 @@ describeWith(["azurite", "openssl"], "logins to Google and Azure", () => {
       };
 
       expect(await play(await azure(), "write list", injected)).toEqual(["ok", "ok"]);
-      expect(askedFor("/v2.0/token")).toHaveLength(1);
+      expect(requestsTo("/v2.0/token")).toHaveLength(1);
     });
 
-    it("asks the machine for the managed identity that clientId names", async () => {
+    it("requests the managed identity that clientId names", async () => {
       expect(await play(await azure({ clientId: CLIENT }), "write list")).toEqual(["ok", "ok"]);
     });
 
@@ -280,7 +284,7 @@ describeWith(["azurite", "openssl"], "logins to Google and Azure", () => {
 
       expect(await play(place, "point")).toEqual(["ok"]);
 
-      const { headers } = asked.find(({ url }) => url.searchParams.get("comp") === "block") ?? {};
+      const { headers } = requests.find(({ url }) => url.searchParams.get("comp") === "block") ?? {};
       expect(headers?.["x-ms-copy-source"]).toBe(`${standIn}/copies/a.snap`);
       expect(headers?.["x-ms-copy-source-authorization"]).toMatch(/^Bearer .+[.]canary$/u);
     });

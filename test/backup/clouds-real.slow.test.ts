@@ -30,8 +30,10 @@ describeOnBoth(["vault", "openbao", "azurite", "fake-gcs-server"], "a real snaps
     const cluster = resources.use(await openBaoForTest({ product, nodes: 1, tls: false }));
     ({ address } = await cluster.activeNode());
     env.TOKEN = cluster.rootToken;
-    const answer = await fetch(`${address}/v1/sys/storage/raft/snapshot`, { headers: { "x-vault-token": env.TOKEN } });
-    snapshot = Buffer.from(await answer.arrayBuffer());
+    const response = await fetch(`${address}/v1/sys/storage/raft/snapshot`, {
+      headers: { "x-vault-token": env.TOKEN },
+    });
+    snapshot = Buffer.from(await response.arrayBuffer());
   });
   afterAll(async () => await resources.disposeAsync());
 

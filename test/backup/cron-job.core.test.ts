@@ -145,8 +145,8 @@ describeWith(["kube-apiserver", "etcd", "helm"], "a CronJob on a real API server
 });
 
 describe("a CronJob that cannot be read", () => {
-  async function failureOf(answer: Parameters<typeof startRawServer>[0], signal = () => never): Promise<unknown> {
-    await using server = await startRawServer(answer);
+  async function failureOf(handler: Parameters<typeof startRawServer>[0], signal = () => never): Promise<unknown> {
+    await using server = await startRawServer(handler);
     await using directory = await temporaryDirectory();
     const kubeconfigFile = join(directory.path, "kubeconfig");
     const config = {
@@ -170,14 +170,14 @@ describe("a CronJob that cannot be read", () => {
       reason: "server-error",
       says: "answered 500",
     },
-  ])("is a failure after $name, whose message omits the token", async ({ answer, reason, says }) => {
-    const failure = await failureOf(answer);
+  ])("is a failure after $name, whose message omits the token", async ({ answer: handler, reason, says }) => {
+    const failure = await failureOf(handler);
 
     expect(failure).toMatchObject({ reason, message: expect.stringContaining(says) });
     expect(String(failure)).not.toContain("canary");
   });
 
-  it("is a time-out when the server never answers", async () => {
+  it("is a time-out when the server never responds", async () => {
     const failure = await failureOf(
       () => undefined,
       () => AbortSignal.timeout(1),
@@ -186,7 +186,7 @@ describe("a CronJob that cannot be read", () => {
     expect(failure).toMatchObject({ reason: "timeout" });
   });
 
-  it("asks for a kubeconfig outside a pod", async () => {
+  it("requires a kubeconfig outside a pod", async () => {
     await expect(placeOf({}).list(never)).rejects.toThrow("set cronJob.kubeconfigFile");
   });
 });

@@ -11,20 +11,24 @@ export function errorBody(code: string, more = ""): string {
   return `<?xml version="1.0" encoding="UTF-8"?><Error><Code>${code}</Code><Message>told by the server</Message>${more}</Error>`;
 }
 
-/** Starts a server that answers every request so. */
+/** Starts a server with this handler. */
 export async function serveHttp(
-  answer: (response: ServerResponse, request: IncomingMessage) => void,
+  handle: (response: ServerResponse, request: IncomingMessage) => void,
 ): Promise<FaultServer> {
-  let asked = 0;
+  let requestCount = 0;
   const server = createServer((request, response) => {
-    asked += 1;
-    answer(response, request);
+    requestCount += 1;
+    handle(response, request);
   });
   server.on("connection", (socket) => socket.on("error", () => undefined));
-  return await listening(server, { scheme: "http", asked: () => asked, closeAll: () => server.closeAllConnections() });
+  return await listening(server, {
+    scheme: "http",
+    asked: () => requestCount,
+    closeAll: () => server.closeAllConnections(),
+  });
 }
 
-/** Starts a TLS server with this certificate that answers 500. */
+/** Starts a TLS server with this certificate that returns 500. */
 export async function serveTls(certificate: { readonly cert: string; readonly key: string }): Promise<FaultServer> {
   const server = createTlsServer(certificate, (_request, response) => void response.writeHead(500).end());
   server.on("tlsClientError", () => undefined);

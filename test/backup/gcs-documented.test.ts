@@ -8,14 +8,14 @@ import { gcsAt, keysOf, never, noise, PART_BYTES, QUICK } from "./cloud-places.t
 import { inPieces } from "./make-snapshot.ts";
 import { serveRelay, type Seen } from "./relay.ts";
 
-/* What Google documents and fake-gcs-server does not do, on stand-ins that answer in the documented shapes. */
+/* Behaviour that Google documents and fake-gcs-server does not implement, on stand-ins that respond in the documented shapes. */
 
 const CONTENT = noise(4 * PART_BYTES + 1000);
 const KEY = "projects/p/locations/eu/keyRings/r/cryptoKeys/k";
 
-async function serve(answer: (request: Seen, response: ServerResponse) => void) {
+async function serve(handle: (request: Seen, response: ServerResponse) => void) {
   return await serveRelay("http://127.0.0.1", (request, response) => {
-    answer(request, response);
+    handle(request, response);
     return "done";
   });
 }
@@ -29,16 +29,16 @@ const errorOf = (reason: string) => ({ error: { errors: [{ reason }] } });
 type Quirks = {
   /** What arrives of a part. */
   readonly arrives?: (body: Buffer) => Buffer;
-  /** The answer to the first request with each range is lost. */
+  /** The response to the first request with each range is lost. */
   readonly losesAnswers?: boolean;
 };
 
 /** Keeps bytes by their offset, ignores those that it has, and makes the object only if its MD5 is the announced one. */
 async function serveUploads({ arrives = (body) => body, losesAnswers = false }: Quirks = {}) {
   const state: { held: Buffer; object?: Buffer } = { held: Buffer.alloc(0) };
-  const answered = new Set<string>();
+  const seenRanges = new Set<string>();
   const server = await serve(({ method, headers, body }, response) => {
-    // Not the host that was asked.
+    // Not the host that was called.
     const location = "http://127.0.0.1:1/upload/storage/v1/b/bucket/o?uploadType=resumable&upload_id=canary";
     if (method !== "PUT") return void response.writeHead(method === "POST" ? 200 : 499, { location }).end();
     const range = String(headers["content-range"]);
@@ -49,7 +49,7 @@ async function serveUploads({ arrives = (body) => body, losesAnswers = false }: 
       headers["x-goog-hash"] as string,
     );
     if (isWhole && isRight) state.object = state.held;
-    if (losesAnswers && !answered.has(range)) return void (answered.add(range) && response.destroy());
+    if (losesAnswers && !seenRanges.has(range)) return void (seenRanges.add(range) && response.destroy());
     if (!isWhole) return void response.writeHead(308, { range: `bytes=0-${state.held.length - 1}` }).end();
     return json(
       response,
@@ -72,7 +72,7 @@ describe("a resumable upload to Cloud Storage", () => {
     expect(server.state.object?.equals(CONTENT)).toBe(true);
   });
 
-  it("is whole although the answer to each part was lost once", async () => {
+  it("is intact although the response to each part was lost once", async () => {
     await using server = await serveUploads({ losesAnswers: true });
 
     await write(server.endpoint);

@@ -74,7 +74,7 @@ describeWith(["fake-gcs-server"], "a bucket of Google Cloud Storage", () => {
     expect(await keysOf(gcsAt(gcs.endpoint, bucket))).toEqual([]);
   });
 
-  it("knows its own object when the answer to the last part was lost", async () => {
+  it("knows its own object when the response to the last part was lost", async () => {
     const bucket = await gcs.createBucket();
     await using relay = await serveRelay(gcs.endpoint, ({ method }) => (method === "PUT" ? "lose" : "pass"));
 

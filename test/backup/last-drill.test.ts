@@ -17,7 +17,7 @@ function watchOf() {
 }
 
 describe("the watch of the last restore drill", () => {
-  it("knows nothing until the store answers, then that there never was one, then the record", async () => {
+  it("knows nothing until the store responds, then that there never was one, then the record", async () => {
     const { watch, time, reads } = watchOf();
     reads[0]?.reject(new Error("the store is not open"));
     await settled();

@@ -10,8 +10,8 @@ export type Seen = {
 };
 
 /**
- * May change the body or answer by itself. `pass` sends the request on, and `lose` does so too, but then breaks the
- * connection instead of answering.
+ * May change the body or respond by itself. `pass` sends the request on, and `lose` does so too, but then breaks the
+ * connection instead of responding.
  */
 export type Meddle = (request: Seen, response: ServerResponse) => "pass" | "lose" | "done";
 
@@ -28,9 +28,9 @@ export async function serveRelay(
     seen.push(request);
     const fate = meddle(request, response);
     if (fate === "done") return;
-    forward(origin + url, { method, headers }, (answer) => {
-      if (fate === "lose") answer.resume().on("end", () => response.destroy());
-      else answer.pipe(response.writeHead(answer.statusCode ?? 502, answer.headers));
+    forward(origin + url, { method, headers }, (upstreamResponse) => {
+      if (fate === "lose") upstreamResponse.resume().on("end", () => response.destroy());
+      else upstreamResponse.pipe(response.writeHead(upstreamResponse.statusCode ?? 502, upstreamResponse.headers));
     })
       .on("error", () => response.destroy())
       .end(request.body);

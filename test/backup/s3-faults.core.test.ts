@@ -58,7 +58,7 @@ const MORE = "<IsTruncated>true</IsTruncated>";
 
 type Fault = { readonly name: string; readonly start: () => Promise<FaultServer>; readonly says: string };
 
-const answers: readonly (Fault & { readonly reason: string })[] = [
+const responses: readonly (Fault & { readonly reason: string })[] = [
   ...[
     ["NoSuchBucket", 404, "not-found", "there is no such bucket; correct s3.bucket or s3.endpoint"],
     ["AccessDenied", 403, "denied", "these credentials may not list it; allow them s3:ListBucket on the bucket"],
@@ -225,7 +225,7 @@ async function listOutside(endpoint: string): Promise<unknown> {
 }
 
 describe("a bucket whose server", () => {
-  it.each(answers)("$name is not listed, for $reason", async ({ start, reason, says }) => {
+  it.each(responses)("$name is not listed, for $reason", async ({ start, reason, says }) => {
     await using server = await start();
 
     const failure = await failureOf(optionsFor(server.endpoint));
@@ -268,7 +268,7 @@ describe("a bucket whose server", () => {
     expect((await failing).reason).toMatch(/^(?:aborted|unreachable)$/u);
   });
 
-  it("breaks down now and then is asked again, but no more often than allowed", async () => {
+  it("breaks down now and then is retried, but no more often than allowed", async () => {
     await using server = await serveHttp(say(503, errorBody("ServiceUnavailable")));
 
     await failureOf(optionsFor(server.endpoint, { attempts: 2 }));

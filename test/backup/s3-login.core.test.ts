@@ -20,15 +20,15 @@ const ROLE = "arn:aws:iam::123456789012:role/backups";
 const KEYS = { accessKeyId: { env: "ID" }, secretAccessKey: { env: "SECRET" } };
 const ENV = { ID: "AKIACANARY", SECRET: "canary-secret", TOKEN: "canary-session" };
 
-/** Answers as STS and as an empty bucket, and notes who asked for what. */
+/** Responds as STS and as an empty bucket, and records each request with its caller. */
 function amazon({ lastsMs = 3_600_000, refuses = false } = {}) {
-  const asked: Record<string, string | undefined>[] = [];
-  const answer = async (response: ServerResponse, request: IncomingMessage): Promise<void> => {
+  const requests: Record<string, string | undefined>[] = [];
+  const handle = async (response: ServerResponse, request: IncomingMessage): Promise<void> => {
     const form = Object.fromEntries(new URLSearchParams(await text(request)));
     const { Action = "List", RoleArn, ExternalId, WebIdentityToken } = form;
     const { authorization = "", "x-amz-security-token": token } = request.headers;
     const by = /Credential=([^/]+)/u.exec(authorization)?.[1];
-    asked.push({ Action, by, token: token?.toString(), RoleArn, ExternalId, WebIdentityToken });
+    requests.push({ Action, by, token: token?.toString(), RoleArn, ExternalId, WebIdentityToken });
     if (Action === "List")
       return void response.end("<ListBucketResult><IsTruncated>false</IsTruncated></ListBucketResult>");
     if (refuses)
@@ -37,13 +37,16 @@ function amazon({ lastsMs = 3_600_000, refuses = false } = {}) {
         .end(
           `<ErrorResponse><Error><Code>AccessDenied</Code><Message>${authorization}</Message></Error></ErrorResponse>`,
         );
-    const keys = `<AccessKeyId>ASIA${asked.length}</AccessKeyId><SecretAccessKey>canary</SecretAccessKey><SessionToken>session-${asked.length}</SessionToken>`;
+    const keys = `<AccessKeyId>ASIA${requests.length}</AccessKeyId><SecretAccessKey>canary</SecretAccessKey><SessionToken>session-${requests.length}</SessionToken>`;
     const expiration = `<Expiration>${new Date(Date.now() + lastsMs).toISOString()}</Expiration>`;
     response.end(
       `<${Action}Response><${Action}Result><Credentials>${keys}${expiration}</Credentials></${Action}Result></${Action}Response>`,
     );
   };
-  return { asked, answer: (response: ServerResponse, request: IncomingMessage) => void answer(response, request) };
+  return {
+    asked: requests,
+    answer: (response: ServerResponse, request: IncomingMessage) => void handle(response, request),
+  };
 }
 
 const backupAt = (endpoint: string, s3: object) =>
@@ -51,24 +54,24 @@ const backupAt = (endpoint: string, s3: object) =>
 
 describe("the login to S3", () => {
   it("sends the session token of temporary keys", async () => {
-    const { asked, answer } = amazon();
-    await using server = await serveHttp(answer);
+    const { asked: requests, answer: handle } = amazon();
+    await using server = await serveHttp(handle);
 
     await openPlace(backupAt(server.endpoint, { ...KEYS, sessionToken: { env: "TOKEN" } }), { env: ENV }).list(never);
 
-    expect(asked).toEqual([{ Action: "List", by: "AKIACANARY", token: "canary-session" }]);
+    expect(requests).toEqual([{ Action: "List", by: "AKIACANARY", token: "canary-session" }]);
   });
 
   it("assumes a role with the keys and the external id, once for several listings", async () => {
-    const { asked, answer } = amazon();
-    await using server = await serveHttp(answer);
+    const { asked: requests, answer: handle } = amazon();
+    await using server = await serveHttp(handle);
     const place = openPlace(backupAt(server.endpoint, { ...KEYS, roleArn: ROLE, externalId: "ours" }), { env: ENV });
 
     await place.list(never);
     await place.list(never);
 
     const listed = { Action: "List", by: "ASIA1", token: "session-1" };
-    expect(asked).toEqual([
+    expect(requests).toEqual([
       { Action: "AssumeRole", by: "AKIACANARY", RoleArn: ROLE, ExternalId: "ours" },
       listed,
       listed,
@@ -76,8 +79,8 @@ describe("the login to S3", () => {
   });
 
   it("assumes the role again before its credentials expire, with the keys as they are then", async () => {
-    const { asked, answer } = amazon({ lastsMs: 200_000 });
-    await using server = await serveHttp(answer);
+    const { asked: requests, answer: handle } = amazon({ lastsMs: 200_000 });
+    await using server = await serveHttp(handle);
     const env = { ...ENV };
     const place = openPlace(backupAt(server.endpoint, { ...KEYS, roleArn: ROLE }), { env });
     await place.list(never);
@@ -85,9 +88,9 @@ describe("the login to S3", () => {
 
     await place.list(never);
 
-    expect(asked.slice(-2)).toMatchObject([
+    expect(requests.slice(-2)).toMatchObject([
       { Action: "AssumeRole", by: "AKIAROTATED" },
-      { Action: "List", by: `ASIA${asked.length - 1}` },
+      { Action: "List", by: `ASIA${requests.length - 1}` },
     ]);
   });
 
@@ -113,7 +116,7 @@ const LISTER = `
   for (const _ of [1, 2]) await place.list(new AbortController().signal).catch(({ message }) => console.log(message));
 `;
 
-/** Lists twice in a process whose credential chain finds only these variables, and asks no metadata service. */
+/** Lists twice in a process whose credential chain finds only these variables, and calls no metadata service. */
 async function listWithChain(backup: Backup, home: string, variables: Record<string, string>): Promise<string> {
   const env = { BACKUP: JSON.stringify(backup), HOME: home, AWS_EC2_METADATA_DISABLED: "true", ...variables };
   await using child = startNode(["--no-warnings", "--input-type=module", "--eval", LISTER], env);
@@ -123,8 +126,8 @@ async function listWithChain(backup: Backup, home: string, variables: Record<str
 
 describe("the SDK's credential chain", () => {
   it("logs in with a web identity, and assumes the configured role from there", async () => {
-    const { asked, answer } = amazon();
-    await using server = await serveHttp(answer);
+    const { asked: requests, answer: handle } = amazon();
+    await using server = await serveHttp(handle);
     await using home = await temporaryDirectory();
     await writeFile(join(home.path, "token"), "the-pod");
 
@@ -140,7 +143,7 @@ describe("the SDK's credential chain", () => {
 
     const listed = { Action: "List", by: "ASIA2", token: "session-2" };
     expect(output).toBe("");
-    expect(asked).toEqual([
+    expect(requests).toEqual([
       { Action: "AssumeRoleWithWebIdentity", RoleArn: `${ROLE}-of-pod`, WebIdentityToken: "the-pod" },
       { Action: "AssumeRole", by: "ASIA1", token: "session-1", RoleArn: ROLE },
       listed,
@@ -149,15 +152,15 @@ describe("the SDK's credential chain", () => {
   });
 
   it("takes keys from the environment, and says when it finds none", async () => {
-    const { asked, answer } = amazon();
-    await using server = await serveHttp(answer);
+    const { asked: requests, answer: handle } = amazon();
+    await using server = await serveHttp(handle);
     await using home = await temporaryDirectory();
     const backup = backupAt(server.endpoint, {});
 
     await listWithChain(backup, home.path, { AWS_ACCESS_KEY_ID: "AKIAENV", AWS_SECRET_ACCESS_KEY: "canary" });
 
     expect(await listWithChain(backup, home.path, {})).toContain("there are no credentials in the environment");
-    expect(asked.map(({ by }) => by)).toEqual(["AKIAENV", "AKIAENV"]);
+    expect(requests.map(({ by }) => by)).toEqual(["AKIAENV", "AKIAENV"]);
   });
 });
 
@@ -166,9 +169,9 @@ describeWith(["openssl"], "a server with a certificate of a private authority", 
     await using directory = await temporaryDirectory();
     const authority = await createCertificateAuthority(directory.path, "storage");
     const { certFile, keyFile } = await authority.issue("s3");
-    const { asked, answer } = amazon();
+    const { asked: requests, answer: handle } = amazon();
     const certificate = { cert: await readFile(certFile), key: await readFile(keyFile) };
-    await using server = createServer(certificate, (request, response) => answer(response, request));
+    await using server = createServer(certificate, (request, response) => handle(response, request));
     await once(server.listen(0, "127.0.0.1"), "listening");
     const endpoint = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
     const list = async (more: object) =>
@@ -177,6 +180,6 @@ describeWith(["openssl"], "a server with a certificate of a private authority", 
     await expect(list({})).rejects.toThrow(`the role ${ROLE} failed: its certificate is from an unknown CA`);
     await list({ caFile: authority.caFile });
 
-    expect(asked.map(({ Action }) => Action)).toEqual(["AssumeRole", "List"]);
+    expect(requests.map(({ Action }) => Action)).toEqual(["AssumeRole", "List"]);
   });
 });

@@ -32,19 +32,19 @@ export async function serveS3Proxy(
       : [400, "BadDigest"];
   };
 
-  const answer = async (response: ServerResponse, request: IncomingMessage): Promise<void> => {
+  const handle = async (response: ServerResponse, request: IncomingMessage): Promise<void> => {
     const { method, url = "" } = request;
     const body = await buffer(request);
     const refusal = refusalOf(request, body);
     if (refusal !== undefined) return void response.writeHead(refusal[0]).end(errorBody(refusal[1]));
     if (isCompletion(method, url)) await beforeCompletion?.();
     const known = Object.entries(request.headers).filter(([name]) => support === "knows" || !NEWER_HEADER.test(name));
-    forward(`${moto}${url}`, { method, headers: Object.fromEntries(known) }, (answered) => {
-      answered.pipe(response.writeHead(answered.statusCode ?? 502, answered.headers));
+    forward(`${moto}${url}`, { method, headers: Object.fromEntries(known) }, (upstream) => {
+      upstream.pipe(response.writeHead(upstream.statusCode ?? 502, upstream.headers));
     }).end(body);
   };
 
-  return { ...(await serveHttp((response, request) => void answer(response, request))), partChecksums };
+  return { ...(await serveHttp((response, request) => void handle(response, request))), partChecksums };
 }
 
 function isCompletion(method: string | undefined, url: string): boolean {

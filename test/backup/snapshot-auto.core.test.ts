@@ -58,12 +58,12 @@ async function startEnterprise() {
   let status = json(200, { data: {} });
   const server = await startRawServer((response, request) => {
     const node = { initialized: true, sealed: false, standby: false, version: "1.21.4+ent", server_time_utc: 0 };
-    const answers: Readonly<Record<string, typeof status>> = {
+    const responses: Readonly<Record<string, typeof status>> = {
       [STATUS]: status,
       "/v1/sys/leader": json(200, { ha_enabled: true, is_self: true, leader_address: "" }),
       "/v1/sys/health": json(200, { ...node, cluster_id: "an-id", cluster_name: "prod" }),
     };
-    (answers[request.url.split("?")[0] ?? ""] ?? json(404, { errors: [] }))(response, request);
+    (responses[request.url.split("?")[0] ?? ""] ?? json(404, { errors: [] }))(response, request);
   });
   const config = Cluster.parse(clusterAt(server.address, { namespace: "team" }));
   const env = { TOKEN: "the-read-token" };
@@ -91,7 +91,7 @@ async function startEnterprise() {
   };
 }
 
-describe("automated snapshots, on answers in the documented shape", () => {
+describe("automated snapshots, on responses in the documented shape", () => {
   const [FIRST, SECOND, THIRD] = ["2026-03-01T03:00:01.25-05:00", "2026-03-01T09:00:00Z", "2026-03-01T10:00:00Z"];
 
   anyPlaceContract(startEnterprise);
@@ -115,7 +115,7 @@ describe("automated snapshots, on answers in the documented shape", () => {
     expect(await vault.reportAfter(attempt(THIRD))).toEqual({ lastSuccess: Date.parse(THIRD) });
   });
 
-  it("take Go's zero time for no attempt, and other text for a wrong answer", async () => {
+  it("take Go's zero time for no attempt, and other text for an invalid response", async () => {
     await using vault = await startEnterprise();
 
     expect(await vault.reportAfter(attempt("0001-01-01T00:00:00Z"))).toEqual({ lastSuccess: "never" });

@@ -155,7 +155,7 @@ describe("the verification of a destination", () => {
     expect(reads).toHaveLength(1);
   });
 
-  it("does not ask again for what the listing was not allowed to read", async () => {
+  it("does not retry what the listing was not allowed to read", async () => {
     const { put, list, poll, reads } = verifierOf();
     put("a.snap", WHOLE);
 

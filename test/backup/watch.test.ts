@@ -54,9 +54,9 @@ describe("createBackupWatch", () => {
     const onlyIgnored = { ...LISTING, objects: 0, newest: undefined, ignored };
 
     watch.start();
-    for (const answer of [LOST, LOST, { ...LISTING, ignored }, onlyIgnored, onlyIgnored]) {
-      if (answer instanceof FailureError) held.at(-1)?.reject(answer);
-      else held.at(-1)?.resolve(answer);
+    for (const result of [LOST, LOST, { ...LISTING, ignored }, onlyIgnored, onlyIgnored]) {
+      if (result instanceof FailureError) held.at(-1)?.reject(result);
+      else held.at(-1)?.resolve(result);
       await settled();
       await time.advance(5 * MINUTE);
     }
@@ -171,7 +171,7 @@ describe("createBackupWatch", () => {
     await watch.stop();
   });
 
-  it("lists anew once a hung disk has answered", async () => {
+  it("lists anew once a hung disk has responded", async () => {
     const { destination, held } = heldDestination();
     const { watch, time } = watchOf(destination);
     watch.start();

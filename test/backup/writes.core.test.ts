@@ -117,7 +117,7 @@ type Interfere = (
 ) => Promise<void> | void;
 
 async function serveInterfering(server: string, isHit: (request: IncomingMessage) => boolean, interfere: Interfere) {
-  const answer = async (response: ServerResponse, request: IncomingMessage): Promise<void> => {
+  const handle = async (response: ServerResponse, request: IncomingMessage): Promise<void> => {
     const { method, url = "", headers } = request;
     const body = await buffer(request);
     const pass = async () =>
@@ -125,10 +125,10 @@ async function serveInterfering(server: string, isHit: (request: IncomingMessage
         (resolve) => void forward(`${server}${url}`, { method, headers }, resolve).end(body),
       );
     if (isHit(request)) return await interfere(response, request, pass);
-    const answered = await pass();
-    answered.pipe(response.writeHead(answered.statusCode ?? 502, answered.headers));
+    const upstream = await pass();
+    upstream.pipe(response.writeHead(upstream.statusCode ?? 502, upstream.headers));
   };
-  return await serveHttp((response, request) => void answer(response, request));
+  return await serveHttp((response, request) => void handle(response, request));
 }
 
 /** Real servers repeat the access key id and what was signed. */
@@ -216,7 +216,7 @@ describeWith(["moto"], "a write to a bucket", () => {
     expect((await buffer(destination.storage.read("a.snap", options))).equals(CONTENT)).toBe(true);
   });
 
-  it("succeeds if only the answer to its completion is lost, so that no second snapshot is taken", async () => {
+  it("succeeds if only the response to its completion is lost, so that no second snapshot is taken", async () => {
     await using proxy = await serveInterfering(moto.endpoint, isCompletion, async (response, _request, pass) => {
       await buffer(await pass());
       response.destroy();

@@ -38,12 +38,12 @@ function groupOf(name: string, count: number): unknown {
 }
 
 async function postAlert(address: string, group: unknown): Promise<void> {
-  const answer = await fetch(`${address}/alertmanager`, {
+  const response = await fetch(`${address}/alertmanager`, {
     method: "POST",
     headers: { authorization: `Bearer ${WEBHOOK_TOKEN}`, "content-type": "application/json" },
     body: JSON.stringify(group),
   });
-  if (answer.status !== 200) throw new Error(`the webhook answered ${answer.status}: ${await answer.text()}`);
+  if (response.status !== 200) throw new Error(`the webhook answered ${response.status}: ${await response.text()}`);
 }
 
 async function barePost(slack: SlackStandIn): Promise<number> {

@@ -1,7 +1,10 @@
 const TOKENS = 2000;
 const RECORDS_AT_ONCE = 100;
 
-/** So many bytes of records, as OpenBao 2.7.2 writes them for reads of a KV engine. One answer in a thousand lists 2000 names. */
+/**
+ * So many bytes of records, as OpenBao 2.7.2 writes them for reads of a KV engine. One response in a thousand lists
+ * 2000 names.
+ */
 export function* auditLog(bytes: number): Generator<string> {
   for (let first = 0, written = 0; written < bytes; first += RECORDS_AT_ONCE) {
     const text = Array.from({ length: RECORDS_AT_ONCE }, (_, index) => recordsOf(first + index)).join("");

@@ -1,7 +1,8 @@
 /*
- * Lists 100 000 backups: a bucket by ours and by the SDK's bare paginator, a directory by ours and by bare readdir and lstat.
- * Run with `node test/bench/backup-listing.ts [bucket | directory]`. Each side is a process of its own and the sides take turns, so that memory is its own and
- * a busy machine slows both. The server answers from memory: a real one would hide what we add behind its own time.
+ * Lists 100 000 backups: a bucket by ours and by the SDK's bare paginator, a directory by ours and by bare readdir and
+ * lstat. Run with `node test/bench/backup-listing.ts [bucket | directory]`. Each side is a process of its own and the
+ * sides take turns, so that memory is its own and a busy machine slows both. The server responds from memory: a real
+ * one would hide what we add behind its own time.
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -16,7 +16,7 @@ export type Side = AsyncDisposable & {
   readonly connections: () => number;
 };
 
-/** Asks the active node as Prometheus does: with a token and gzip, on one kept connection. */
+/** Scrapes the active node as Prometheus does: with a token and gzip, on one keep-alive connection. */
 export async function startDirect(cluster: OpenBaoCluster): Promise<Side> {
   const headers = { "x-vault-token": await cluster.createToken('path "sys/metrics" { capabilities = ["read"] }') };
   const dispatcher = new Agent({
@@ -29,9 +29,9 @@ export async function startDirect(cluster: OpenBaoCluster): Promise<Side> {
     pid: undefined,
     connections: relay.connections,
     scrape: async () => {
-      const answer = await fetch(`${relay.address}/v1/sys/metrics?format=prometheus`, { dispatcher, headers });
-      await answer.text();
-      if (!answer.ok) throw new Error(`cannot scrape Vault: it answered ${answer.status}`);
+      const response = await fetch(`${relay.address}/v1/sys/metrics?format=prometheus`, { dispatcher, headers });
+      await response.text();
+      if (!response.ok) throw new Error(`cannot scrape Vault: it answered ${response.status}`);
     },
     [Symbol.asyncDispose]: async () => await dispatcher.destroy().finally(relay[Symbol.dispose]),
   };

@@ -5,7 +5,7 @@
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { once } from "node:events";
-import { SYSTEM_ANSWERS } from "../exporter/system-answers.ts";
+import { SYSTEM_RESPONSES } from "../exporter/system-responses.ts";
 import { changingPages } from "./native-pages.ts";
 
 const ACTIVE = 1;
@@ -31,9 +31,9 @@ const servers = names.map((id, index) => ({
   version: "2.7.2",
 }));
 
-/** What the active node says besides the answers that all tests share. */
-const ANSWERS: Readonly<Record<string, unknown>> = {
-  ...SYSTEM_ANSWERS,
+/** The active node's responses, besides those that all tests share. */
+const RESPONSES: Readonly<Record<string, unknown>> = {
+  ...SYSTEM_RESPONSES,
   "sys/storage/raft/configuration": {
     data: {
       config: {
@@ -59,7 +59,7 @@ const ANSWERS: Readonly<Record<string, unknown>> = {
   "sys/leases/count": { data: { lease_count: 2, counts: { auth_userpass_1a2b: 2 } } },
 };
 
-function answer(index: number, path: string): readonly [number, unknown] {
+function respond(index: number, path: string): readonly [number, unknown] {
   const identity = { cluster_id: "id-1", cluster_name: "c", version: "2.7.2", initialized: true, sealed: false };
   const isActive = index === ACTIVE;
   switch (path) {
@@ -74,7 +74,7 @@ function answer(index: number, path: string): readonly [number, unknown] {
       return [200, { ha_enabled: true, is_self: isActive, active_time: "2026-11-22T00:00:00Z" }];
     }
     default: {
-      const body = ANSWERS[path];
+      const body = RESPONSES[path];
       return body === undefined ? [404, { errors: [] }] : [200, body];
     }
   }
@@ -91,7 +91,7 @@ function serve(index: number, request: IncomingMessage, response: ServerResponse
     response.writeHead(200, { "Content-Type": "text/plain; version=0.0.4" }).end(versions[read % versions.length]);
     return;
   }
-  const [code, body] = answer(index, path);
+  const [code, body] = respond(index, path);
   response.writeHead(code, { "Content-Type": "application/json" }).end(JSON.stringify(body));
 }
 

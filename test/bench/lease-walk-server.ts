@@ -1,6 +1,7 @@
 /*
- * The fake node of test/bench/lease-walk.ts: `node lease-walk-server.ts LEASES PREFIXES` answers as an active node with so many leases below
- * `database/creds/`, from memory, and prints its port. A process of its own, so that its work is not counted as ours.
+ * The fake node of test/bench/lease-walk.ts: `node lease-walk-server.ts LEASES PREFIXES` responds as an active node
+ * with so many leases below `database/creds/`, from memory, and prints its port. A process of its own, so that its work
+ * is not counted as ours.
  */
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -27,7 +28,7 @@ function leaseList(first: number): Buffer {
   return listOf(Array.from({ length: perPrefix }, (_, at) => leaseOf(first + at)));
 }
 
-const ANSWERS: Readonly<Record<string, unknown>> = {
+const RESPONSES: Readonly<Record<string, unknown>> = {
   "/v1/sys/health": {
     initialized: true,
     sealed: false,
@@ -57,9 +58,9 @@ const server = createServer((request, response) => {
   const list = pathname.startsWith(LOOKUP) ? lists.get(pathname.slice(LOOKUP.length)) : undefined;
   const metrics =
     pathname === "/v1/sys/metrics" ? "# TYPE vault_expire_num_leases gauge\nvault_expire_num_leases 1\n" : undefined;
-  const answer = list ?? metrics ?? (ANSWERS[pathname] && JSON.stringify(ANSWERS[pathname]));
-  if (answer === undefined) response.writeHead(404).end(`{"errors":[]}`);
-  else response.writeHead(200, { "content-type": "application/json" }).end(answer);
+  const body = list ?? metrics ?? (RESPONSES[pathname] && JSON.stringify(RESPONSES[pathname]));
+  if (body === undefined) response.writeHead(404).end(`{"errors":[]}`);
+  else response.writeHead(200, { "content-type": "application/json" }).end(body);
 });
 server.listen(0, "127.0.0.1", () => {
   process.stdout.write(`${(server.address() as AddressInfo).port}\n`);

@@ -15,7 +15,7 @@ import type { Measured } from "./report.ts";
 
 const ROUNDS = 3;
 const SCRAPES = 500;
-/** Of one lease in an answer, with its quotes and its comma. */
+/** Of one lease in a response, with its quotes and its comma. */
 const LEASE_BYTES = 68;
 const LIMITS = { requestsPerSecond: 5, maxRequests: 1000, maxDepth: 4, maxLatency: 1000 };
 
@@ -33,7 +33,7 @@ const cluster = createVaultCluster(
   { identityMemory: { load: () => undefined, save: () => {} }, env: { TOKEN: "none" } },
 );
 
-/** The same lists in the same order by bare requests; `read` says what becomes of an answer, and gives the prefixes in it. */
+/** The same lists in the same order by bare requests; `read` consumes a response, and gives the prefixes in it. */
 async function bare(read: (body: Body) => Promise<number>): Promise<number> {
   const agent = new Agent({ allowH2: false });
   const list = async (prefix: string): Promise<Body> => {
@@ -55,7 +55,7 @@ async function keysOf(body: Body): Promise<readonly string[]> {
   return ((await body.json()) as { readonly data: { readonly keys: readonly string[] } }).data.keys;
 }
 
-/** Reads an answer and looks at none of it; its length tells how many leases there were. */
+/** Reads a response without parsing it; its length gives the number of leases. */
 async function unread(body: Body): Promise<number> {
   let bytes = 0;
   for await (const chunk of body as AsyncIterable<Buffer>) bytes += chunk.length;

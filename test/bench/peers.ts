@@ -1,6 +1,7 @@
 /*
- * sealwatch beside what people use without it: blackbox_exporter, which asks each node for its health, and a Prometheus that scrapes
- * each node itself. Both learn less than sealwatch does, so there is no target. A bare Bolt app is the floor of slack-ack.ts.
+ * sealwatch beside what people use without it: blackbox_exporter, which probes each node for its health, and a
+ * Prometheus that scrapes each node itself. Both learn less than sealwatch does, so there is no target. A bare Bolt app
+ * is the floor of slack-ack.ts.
  */
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";

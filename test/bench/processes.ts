@@ -1,4 +1,7 @@
-/* The processes that benches measure, and the servers that they ask. Each is a process of its own, so that no work counts as another's. */
+/*
+ * The processes that benches measure, and the servers that they call. Each is a process of its own, so that no work
+ * counts as another's.
+ */
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { readdir, readFile, writeFile } from "node:fs/promises";

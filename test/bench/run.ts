@@ -25,9 +25,9 @@ const HEADS = ["what", "ours", "floor", "ratio", "target", ""];
 
 const fileOf = (name: string): string => fileURLToPath(new URL(`${name}.ts`, import.meta.url));
 
-const asked = process.argv.slice(2).filter((argument) => argument !== "--json");
+const requested = process.argv.slice(2).filter((argument) => argument !== "--json");
 const json = process.argv.includes("--json");
-const names = (asked.length === 0 ? ["targets"] : asked).flatMap((name) => GROUPS[name] ?? [name]);
+const names = (requested.length === 0 ? ["targets"] : requested).flatMap((name) => GROUPS[name] ?? [name]);
 const unknown = names.filter((name) => !existsSync(fileOf(name)));
 if (unknown.length > 0) {
   process.stderr.write(`cannot run the bench ${unknown.join(", ")}: there is no test/bench/${unknown[0]}.ts\n`);

@@ -45,8 +45,8 @@ export async function grow(cluster: OpenBaoCluster, from: Size, to: Size): Promi
   const headers = { "x-vault-token": cluster.rootToken };
   const send = async (method: string, path: string, body?: object): Promise<void> => {
     const request = { origin, method, headers, path: `/v1/${path}`, body: body ? JSON.stringify(body) : null };
-    const { statusCode, body: answer } = await agent.request(request);
-    await answer.dump();
+    const { statusCode, body: response } = await agent.request(request);
+    await response.dump();
     if (statusCode >= 300) throw new Error(`cannot fill the cluster: ${path} answered ${statusCode}`);
   };
   for (let mount = from.mounts; mount < to.mounts; mount++) {

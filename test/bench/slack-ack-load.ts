@@ -4,20 +4,23 @@ import { signBody } from "../../src/demo/slack/delivery/http-mode.ts";
 /** The made-up secret that all sides of the bench know. */
 export const SIGNING_SECRET = "made-up signing secret of the bench";
 
-/** Milliseconds from each request to its answer. */
+/** Milliseconds from each request to its response. */
 export type Waits = { readonly commands: readonly number[]; readonly clicks: readonly number[] };
 
 /** How much load, and where to. */
 export type Load = {
   readonly agent: Agent;
   readonly url: string;
-  /** Where a side may answer a command later. */
+  /** Where a side may respond to a command later. */
   readonly responseUrl: string;
   readonly perSecond: number;
   readonly seconds: number;
 };
 
-/** Posts commands and clicks in turn at a fixed rate, whatever becomes of those before, as people do; throws for an answer other than 200. */
+/**
+ * Posts commands and clicks in turn at a fixed rate, whatever becomes of those before, as people do; throws for a
+ * status other than 200.
+ */
 export async function postAtRate({ agent, url, responseUrl, perSecond, seconds }: Load): Promise<Waits> {
   const waits = { commands: [] as number[], clicks: [] as number[] };
   const posts: Promise<void>[] = [];
@@ -57,7 +60,7 @@ async function post({ agent, url }: Pick<Load, "agent" | "url">, body: string): 
 
 let triggers = 0;
 const trigger = (): string => `${process.pid}.${(triggers += 1)}.bench`;
-/** Asks about one run wait for each other, and people do not all press at the same gate. */
+/** Requests about one run wait for each other, and people do not all press at the same gate. */
 const RUNS = 100;
 
 function command(responseUrl: string): string {

@@ -17,10 +17,10 @@ import { SIGNING_SECRET } from "./slack-ack-load.ts";
 
 const [, , kind = "", apiUrl = "", delay = "0"] = process.argv;
 
-/** Answers every call as Slack does when all is well. */
+/** Responds to every call as a healthy Slack does. */
 const slack: RequestListener = (request, response) => {
   request.resume().on("end", () => {
-    const answer = {
+    const payload = {
       ok: true,
       ts: "1.5",
       channel: "C0BENCH",
@@ -29,7 +29,7 @@ const slack: RequestListener = (request, response) => {
       bot_id: "B0BOT",
       messages: [],
     };
-    response.writeHead(200, { "content-type": "application/json" }).end(JSON.stringify(answer));
+    response.writeHead(200, { "content-type": "application/json" }).end(JSON.stringify(payload));
   });
 };
 
@@ -120,11 +120,11 @@ server.listen(0, "127.0.0.1", () => {
 });
 // Whoever measures is gone.
 process.once("disconnect", () => process.exit(1));
-process.on("message", (asked) => {
+process.on("message", (message) => {
   const { user, system } = process.cpuUsage();
-  if (asked === "cpu") process.send?.(user + system);
+  if (message === "cpu") process.send?.(user + system);
 });
-await new Promise<void>((resolve) => process.on("message", (asked) => asked === "end" && resolve()));
+await new Promise<void>((resolve) => process.on("message", (message) => message === "end" && resolve()));
 server.closeAllConnections();
 // The bot's timers would keep the process.
 setImmediate(() => process.exit(0));

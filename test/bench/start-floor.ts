@@ -1,5 +1,6 @@
 /*
- * The floor of test/bench/start.ts: `node start-floor.ts PORT` is the least program that answers `/-/ready` and shows the metrics of its process.
+ * The floor of test/bench/start.ts: `node start-floor.ts PORT` is the least program that serves `/-/ready` and shows
+ * the metrics of its process.
  */
 import { createServer } from "node:http";
 import { collectDefaultMetrics, register } from "prom-client";

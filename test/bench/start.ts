@@ -65,8 +65,8 @@ function start({ args, cache }: Started): ChildProcess {
 
 async function untilReady(child: ChildProcess, port: number): Promise<void> {
   while (child.exitCode === null) {
-    const answer = await fetch(`http://127.0.0.1:${port}/-/ready`).catch(() => undefined);
-    if (answer?.status === 200) return;
+    const response = await fetch(`http://127.0.0.1:${port}/-/ready`).catch(() => undefined);
+    if (response?.status === 200) return;
     await pause(POLL_MS);
   }
   throw new Error(`a program of the bench ended with ${child.exitCode}`);

@@ -67,7 +67,7 @@ async function takeOver(what: string, signal: "SIGKILL" | "SIGSTOP"): Promise<vo
     return run?.status === "open" && run.phase.name === "gate" ? run.phase.gate : undefined;
   });
   for (const name of ["bob", "carol"])
-    await people.ask({ type: "approve", runId, gateId: gate.id, by: approver(name), phrase: gate.plan.cluster });
+    await people.request({ type: "approve", runId, gateId: gate.id, by: approver(name), phrase: gate.plan.cluster });
   const hasEnded = async () => (await people.get(runId))?.run.status === "finished" || undefined;
   await waitFor("the end of the run", hasEnded, { timeoutMs: 120_000, everyMs: 100 });
 

@@ -90,11 +90,11 @@ async function fillForms({ world: { slack }, dice, person }: Hand): Promise<void
     [BLOCKS.reason]: dice.chance(0.9) ? "I looked at the node myself" : `the token was ${PASTED}`,
   };
   for (const { id, view } of slack.views(person).toReversed()) {
-    const asked = Object.entries(answers).filter(([block]) => JSON.stringify(view).includes(`"${block}"`));
-    if (asked.length > 0)
+    const formFields = Object.entries(answers).filter(([block]) => JSON.stringify(view).includes(`"${block}"`));
+    if (formFields.length > 0)
       await slack
         .as(person)
-        .submit(id, Object.fromEntries(asked))
+        .submit(id, Object.fromEntries(formFields))
         .catch(() => undefined);
     if (slack.views(person).some((open) => open.id === id)) await slack.as(person).close(id);
   }

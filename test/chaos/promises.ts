@@ -41,9 +41,12 @@ async function scrape({ address }: Replica): Promise<string | undefined> {
   const headers = { "X-Prometheus-Scrape-Timeout-Seconds": String(SCRAPE_TIMEOUT_S) };
   const what = `P7: the scrape of ${address} at ${new Date().toISOString()}`;
   try {
-    const answer = await fetch(`${address}/metrics`, { headers, signal: AbortSignal.timeout(SCRAPE_TIMEOUT_S * 1000) });
-    const nodes = (await answer.text()).match(/^sealwatch_node_up\{/gmu)?.length ?? 0;
-    return nodes === 3 ? undefined : `${what} answered ${answer.status} and told of ${nodes} nodes`;
+    const response = await fetch(`${address}/metrics`, {
+      headers,
+      signal: AbortSignal.timeout(SCRAPE_TIMEOUT_S * 1000),
+    });
+    const nodes = (await response.text()).match(/^sealwatch_node_up\{/gmu)?.length ?? 0;
+    return nodes === 3 ? undefined : `${what} answered ${response.status} and told of ${nodes} nodes`;
   } catch (error) {
     return `${what} got no answer: ${String(error)}`;
   }

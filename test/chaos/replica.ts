@@ -5,7 +5,7 @@ import { serveProcess, type ServedProcess } from "../acceptance/served-process.t
 import { CHANGES, configurationText, type Wiring } from "./configuration.ts";
 import { startRelay, type Relay, type Tap } from "./relay.ts";
 
-/** What users run. From the sources, Node first strips the types of each part, and answers no scrape meanwhile. */
+/** What users run. From the sources, Node first strips the types of each module, and serves no scrape meanwhile. */
 const BUILT = "dist/sealwatch.cjs";
 
 /** `sealwatch serve` as a process, with its own network to the database and to the nodes. */

@@ -46,8 +46,8 @@ export const SCENES: Readonly<Record<string, Scene>> = {
       const { id } = await waitFor("the run", async () =>
         (await world.store.runs.list({ open: true, limit: 100 })).find(({ summary }) => summary.runbook === "look"),
       );
-      const answered = await inTerminal(world, ["confirm", id]);
-      if (!/resolved/iu.test(await said)) throw new Error(`the terminals say: ${await said}\n${answered}`);
+      const output = await inTerminal(world, ["confirm", id]);
+      if (!/resolved/iu.test(await said)) throw new Error(`the terminals say: ${await said}\n${output}`);
     } finally {
       world.slack.up();
       await Promise.all(sealed.map(async (node) => await node.unseal()));

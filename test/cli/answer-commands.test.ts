@@ -94,7 +94,7 @@ describe("answering a run from a terminal", () => {
     expect(await story(open)).toContain("**BREAK-GLASS at gate remove.1: BREAK-GLASS by bob alone: nobody is awake**");
   });
 
-  it("asks for a call of unknown outcome again only with a reason", async () => {
+  it("repeats a call of unknown outcome only with a reason", async () => {
     await using files = await startClusterFiles(asBob);
     await keepRuns(files, { R1: unknown }, now());
     expect((await answer(files, "retry", "R1")).err).toContain("say how you know that it took no effect");
@@ -102,7 +102,7 @@ describe("answering a run from a terminal", () => {
     expect(await story(files)).toContain("bob asks for the call again: raft lists it.");
   });
 
-  it("answers for programs in JSON, with the reason's code", async () => {
+  it("prints JSON for scripts, with the reason's code", async () => {
     await using files = await startClusterFiles(asBob);
     await keepRuns(files, { R1: toManual }, now());
     expect(JSON.parse((await answer(files, "answer", "R1", "dark", "--json")).out)).toMatchObject({ code: "not-now" });

@@ -1,7 +1,7 @@
 import type { Io } from "../../src/cli/io.ts";
 import { main } from "../../src/cli/main.ts";
 
-/** A terminal that keeps what is printed, and is asked by nobody unless a test gives answers. */
+/** A terminal that records what is printed. It is not interactive unless a test supplies answers. */
 export type CapturedIo = { readonly io: Io; readonly out: string[]; readonly err: string[] };
 
 /** Creates a terminal; with `ask` it is interactive. */

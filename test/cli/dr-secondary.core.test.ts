@@ -9,8 +9,11 @@ import { call } from "./captured-io.ts";
 
 const NODE = { initialized: true, sealed: false, version: "1.19.1+ent", cluster_name: "dr", cluster_id: "c-1" };
 
-/** The active node of a secondary, as Vault Enterprise's documentation describes it. No test holds these answers to a real server. */
-function answerTo(path: string): readonly [number, object] {
+/**
+ * The active node of a secondary, as Vault Enterprise's documentation describes it. No test compares these responses
+ * with a real server.
+ */
+function responseTo(path: string): readonly [number, object] {
   const server_time_utc = Math.floor(Date.now() / 1000);
   if (path === "/v1/sys/health")
     return [472, { ...NODE, standby: false, enterprise: true, replication_dr_mode: "secondary", server_time_utc }];
@@ -23,7 +26,7 @@ function answerTo(path: string): readonly [number, object] {
 async function callOnSecondary(args: readonly string[], credentials: object) {
   await using directory = await temporaryDirectory();
   await using node = await serveHttp((response, { url = "" }) => {
-    const [status, body] = answerTo(url);
+    const [status, body] = responseTo(url);
     response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
   });
   const config = join(directory.path, "sealwatch.yaml");

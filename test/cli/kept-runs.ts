@@ -30,7 +30,10 @@ export async function keepRuns(
   store.close();
 }
 
-/** The specifications' runbook with expressions that the real checks can answer: the program reads it when somebody answers the run. */
+/**
+ * The specifications' runbook with expressions that fit the real checks: sealwatch compiles it when somebody sends a
+ * request to the run.
+ */
 const real = Runbook.parse({
   ...runbook,
   steps: [

@@ -523,9 +523,9 @@ beforeAll(async () => {
     cwd: directory,
     env: { PATH: process.env["PATH"], HOME: directory, ...TOKENS },
   });
-  const answer = JSON.parse(await readFile(join(directory, "told.json"), "utf8"));
-  captured = new Map([...lines.keys()].map((line, index) => [line, answer.told[index]]));
-  ({ options } = answer);
+  const output = JSON.parse(await readFile(join(directory, "told.json"), "utf8"));
+  captured = new Map([...lines.keys()].map((line, index) => [line, output.told[index]]));
+  ({ options } = output);
 }, 300_000);
 
 afterAll(async () => {

@@ -26,7 +26,7 @@ type Parts = {
   readonly env?: Readonly<Record<string, string>>;
 };
 
-/** A stand-in for Slack and a configuration that names it; no cluster is asked. */
+/** A stand-in for Slack and a configuration that names it; no cluster is contacted. */
 export async function startSlackFiles({ slack = {}, access = {}, externalUrl, standIn, env }: Parts = {}) {
   const directory = await temporaryDirectory();
   const workspace = await startSlackStandIn({

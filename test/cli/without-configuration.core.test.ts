@@ -123,10 +123,10 @@ describe("without a configuration", () => {
     await rename(files.config, `${files.config}.away`);
     process.chdir(files.directory);
 
-    const answer = await call(["abort", runId, "--reason", "none"], env).finally(() => process.chdir(before));
+    const result = await call(["abort", runId, "--reason", "none"], env).finally(() => process.chdir(before));
     stop.abort();
     await running;
 
-    expect(answer).toMatchObject({ code: 2, err: expect.stringContaining("needs a configuration") });
+    expect(result).toMatchObject({ code: 2, err: expect.stringContaining("needs a configuration") });
   });
 });

@@ -71,7 +71,7 @@ describe.each(Object.entries(KEYS))("the address of %s", (name, parts) => {
     );
   });
 
-  it("has a query or fragment only where it is asked as it stands", async () => {
+  it("has a query or fragment only where it is requested unchanged", async () => {
     const expected = name === "probe" ? [] : [expect.stringContaining("it has a query or fragment")];
     expect(await findings(parts("https://a.example/?x=1"))).toEqual(expected);
     expect(await findings(parts("https://a.example/#top"))).toEqual(expected);

@@ -15,12 +15,12 @@ it("trusts VAULT_CACERT for listed nodes while VAULT_ADDR names their load balan
   await using elsewhere = await temporaryDirectory();
   const other = await createCertificateAuthority(elsewhere.path, "other");
   const { certFile, keyFile } = await ca.issue("node");
-  await using server = createServer({ cert: await readFile(certFile), key: await readFile(keyFile) }, (_, answer) =>
-    answer.end("{}"),
+  await using server = createServer({ cert: await readFile(certFile), key: await readFile(keyFile) }, (_, response) =>
+    response.end("{}"),
   );
   await once(server.listen(0, "127.0.0.1"), "listening");
   const node = { name: "a", address: `https://127.0.0.1:${(server.address() as AddressInfo).port}` };
-  const ask = async (VAULT_CACERT: string, tls = {}) => {
+  const request = async (VAULT_CACERT: string, tls = {}) => {
     const env = { VAULT_ADDR: "https://vault.example", VAULT_TOKEN: "t", VAULT_CACERT };
     const [cluster] = withEnvironment(Config.parse({ clusters: [{ name: "prod", nodes: [node], tls }] }), env).config
       .clusters;
@@ -30,7 +30,7 @@ it("trusts VAULT_CACERT for listed nodes while VAULT_ADDR names their load balan
       .request({ method: "GET", path: "sys/health", token: "none" })
       .finally(() => void transport.close());
   };
-  expect(await ask(ca.caFile)).toMatchObject({ statusCode: 200 });
-  await expect(ask(ca.caFile, { caFile: other.caFile })).rejects.toThrow("set tls.caFile");
-  await expect(ask(`${directory.path}/missing.pem`)).rejects.toThrow("set tls.caFile");
+  expect(await request(ca.caFile)).toMatchObject({ statusCode: 200 });
+  await expect(request(ca.caFile, { caFile: other.caFile })).rejects.toThrow("set tls.caFile");
+  await expect(request(`${directory.path}/missing.pem`)).rejects.toThrow("set tls.caFile");
 });

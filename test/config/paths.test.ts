@@ -10,7 +10,7 @@ import { temporaryDirectory } from "../support/temporary-directory.ts";
 const CLUSTER = 'name: prod, nodes: [{ name: vault-0, address: "http://127.0.0.1:1" }]';
 const PLAIN = `clusters: [{ ${CLUSTER} }]\n`;
 
-type Asked = { readonly env?: Record<string, string>; readonly file?: string; readonly readOnly?: string };
+type LoadOptions = { readonly env?: Record<string, string>; readonly file?: string; readonly readOnly?: string };
 
 /** A machine with the configuration in etc/, a person who stands in here/, and these files. `~` is its root, in what goes in and comes out. */
 async function machine(files: Readonly<Record<string, string>>) {
@@ -25,7 +25,7 @@ async function machine(files: Readonly<Record<string, string>>) {
   for (const [path, text] of Object.entries(files)) await write(path, text);
   const before = process.cwd();
   process.chdir(join(root, "here"));
-  const load = async ({ env = { HOME: "~/home" }, file = "../etc/c.yaml", readOnly = "none" }: Asked = {}) => {
+  const load = async ({ env = { HOME: "~/home" }, file = "../etc/c.yaml", readOnly = "none" }: LoadOptions = {}) => {
     const isWritable = async (path: string): Promise<boolean> =>
       !path.startsWith("/var/lib/") && path !== real(readOnly) && (await diskReaders.isWritable(path));
     const loading = await loadConfig({
@@ -40,7 +40,7 @@ async function machine(files: Readonly<Record<string, string>>) {
   return {
     write,
     load,
-    store: async (asked?: Asked) => (await load(asked)).config?.store.path ?? "",
+    store: async (options?: LoadOptions) => (await load(options)).config?.store.path ?? "",
     [Symbol.asyncDispose]: async () => {
       process.chdir(before);
       await directory[Symbol.asyncDispose]();

@@ -92,7 +92,7 @@ rate_limit:
       },
       headers: { "X-Frame-Options": "sameorigin", "Strict-Transport-Security": "max-age=31536000" },
       rateLimit: { intervalMs: 100, burst: 5 },
-      asksForHttp2: false,
+      wantsHttp2: false,
     });
     const names = (config as WebConfig).files.map((file) => basename(file));
     expect(names).toEqual(["web.yaml", "server.crt", "server.key", "ca.crt"]);

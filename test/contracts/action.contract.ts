@@ -18,8 +18,8 @@ import { forEachCase } from "../support/cases.ts";
 import { exampleOf, targetOf } from "./action-examples.ts";
 import { evaluateWithoutNamespaces } from "./evaluate-policy.ts";
 
-/** A way of asking: everything that a check or an action does, by name. */
-type Ask = {
+/** One named operation of a check or an action. */
+type Operation = {
   readonly name: string;
   readonly changes: boolean;
   readonly ask: (context: ActionContext) => Promise<unknown>;
@@ -53,10 +53,13 @@ function possibleReasons(states: readonly FakeState[]): readonly FailureReason[]
   return states.filter((state) => isActive({ state })).length === 1 ? reasons : [...reasons, "no-leader"];
 }
 
-/** Says what every check keeps: its declared policy, no change, an end when asked for, a result or a failure in every state. */
+/**
+ * The contract of every check: it keeps to its declared policy, changes nothing, stops on abort, and has a result or a
+ * failure in every state.
+ */
 export function checkContract(check: Check): void {
   const input = exampleOf(check);
-  const read: Ask = { name: "read", changes: false, ask: async (context) => await check.read(context, input) };
+  const read: Operation = { name: "read", changes: false, ask: async (context) => await check.read(context, input) };
   contract(check, [read]);
 
   it("gives just its declared outputs and a sentence in every cluster state that it can read", async () => {
@@ -71,19 +74,19 @@ export function checkContract(check: Check): void {
   });
 
   it("gives a result when the cluster is well", async () => {
-    const answer = await settle(check.read(contextOf(createFakeCluster(["active", "standby", "standby"])), input));
-    expect(answer).not.toBeInstanceOf(Error);
+    const outcome = await settle(check.read(contextOf(createFakeCluster(["active", "standby", "standby"])), input));
+    expect(outcome).not.toBeInstanceOf(Error);
   });
 
   it("gives each of its outputs a name and a type by which expressions can be checked", async () => {
     const result = zodObjectType(check.output);
     expect(untyped(result)).toEqual([]);
-    const answer = await check.read(contextOf(createFakeCluster(["active", "standby", "standby"])), input);
+    const outcome = await check.read(contextOf(createFakeCluster(["active", "standby", "standby"])), input);
     for (const name of Object.keys(check.output.shape)) {
       expect(name).toMatch(/^[a-z][a-z0-9_]*$/u);
       const compiled = compileExpression(`result.${name}`, { result }, "any");
       if (!compiled.ok) throw new Error(compiled.message);
-      expect(evaluate(compiled.expression, { result: answer })).toEqual(answer[name]);
+      expect(evaluate(compiled.expression, { result: outcome })).toEqual(outcome[name]);
     }
   });
 }
@@ -100,7 +103,7 @@ function untyped(type: ValueType, path = "result"): string[] {
 /** Says what every action keeps beyond that: only `perform` changes, and preconditions stay the same while indexes move. */
 export function actionContract(action: Action): void {
   const input = exampleOf(action);
-  const reads: Ask[] = [
+  const reads: Operation[] = [
     {
       name: "preconditions",
       changes: false,
@@ -114,15 +117,15 @@ export function actionContract(action: Action): void {
       changes: false,
       ask: async (context) => await action.probe(context, input, { at: 0 }),
     });
-  const asks: Ask[] = [
+  const operations: Operation[] = [
     ...reads,
     { name: "perform", changes: true, ask: async (context) => await action.perform(context, input) },
   ];
-  contract(action, asks);
+  contract(action, operations);
 
   it("declares as grants exactly what its calls need of the token for the call", async () => {
-    // What a configured token is asked about itself is no call of the action: a minted one is not asked (actions/policy.ts).
-    const needed = (await callsInEveryWorld(asks))
+    // A configured token's capability check is not a call of the action: a minted one is not checked (actions/policy.ts).
+    const needed = (await callsInEveryWorld(operations))
       .flatMap(({ operates }) => operates ?? [])
       .filter(({ path }) => path !== PERMITTED_POLICY.path);
     expect(evaluateWithoutNamespaces(action.grants, needed)).toEqual({ uncovered: [], unused: [] });
@@ -148,7 +151,7 @@ export function actionContract(action: Action): void {
   });
 }
 
-function contract(subject: Check | Action, asks: readonly Ask[]): void {
+function contract(subject: Check | Action, operations: readonly Operation[]): void {
   afterAll(() => cachedOutcomes.clear());
 
   it("has a name with its product in front, and a summary that is one line without an end", () => {
@@ -157,7 +160,7 @@ function contract(subject: Check | Action, asks: readonly Ask[]): void {
   });
 
   it("declares as policy exactly what its calls need of the token for reading", async () => {
-    const needed = (await callsInEveryWorld(asks)).flatMap(({ reads }) => reads ?? []);
+    const needed = (await callsInEveryWorld(operations)).flatMap(({ reads }) => reads ?? []);
     expect(evaluateWithoutNamespaces(subject.policy, needed)).toEqual({ uncovered: [], unused: [] });
   });
 
@@ -165,7 +168,7 @@ function contract(subject: Check | Action, asks: readonly Ask[]): void {
     it("refuses a node that is not configured", async () => {
       const context = contextOf(createFakeCluster(["active"]));
       // After the removal of a member that was no configured node, its name is rightly nowhere.
-      const refusing = asks.filter(({ name }) => subject.name !== "vault.raft-remove-peer" || name !== "probe");
+      const refusing = operations.filter(({ name }) => subject.name !== "vault.raft-remove-peer" || name !== "probe");
       for (const { ask } of refusing) expect(await settle(ask(context))).toMatchObject({ reason: "not-found" });
     });
 
@@ -176,7 +179,7 @@ function contract(subject: Check | Action, asks: readonly Ask[]): void {
     expect(await settle(read(context, input))).toMatchObject({ reason: "refused" });
   });
 
-  describe.each(asks)("$name", (operation) => {
+  describe.each(operations)("$name", (operation) => {
     const { ask, changes } = operation;
 
     it("gives a result, or a failure that the cluster state explains, in every cluster state", async () => {
@@ -211,10 +214,10 @@ function contract(subject: Check | Action, asks: readonly Ask[]): void {
     it("ends when its signal ends while nodes hang", async () => {
       const abort = new AbortController();
       const fake = createFakeCluster(["hanging", "hanging", "hanging"]);
-      const answer = settle(ask(contextOf(fake, abort.signal)));
+      const outcome = settle(ask(contextOf(fake, abort.signal)));
       while (fake.calls.length === 0) await Promise.resolve();
       abort.abort();
-      expect(await answer).toMatchObject({ reason: "aborted" });
+      expect(await outcome).toMatchObject({ reason: "aborted" });
     });
 
     it("calls nobody when its signal has ended before", async () => {
@@ -239,10 +242,10 @@ export async function settle(promise: Promise<unknown>): Promise<unknown> {
 
 type Outcome = (typeof WORLDS)[number] & { readonly result: unknown; readonly calls: readonly FakeCall[] };
 
-const cachedOutcomes = new Map<Ask, readonly Outcome[]>();
+const cachedOutcomes = new Map<Operation, readonly Outcome[]>();
 
 /** Runs an operation once in every cluster state, for all tests that examine it. */
-async function outcomesOf(operation: Ask): Promise<readonly Outcome[]> {
+async function outcomesOf(operation: Operation): Promise<readonly Outcome[]> {
   const cached = cachedOutcomes.get(operation);
   if (cached !== undefined) return cached;
   const outcomes: Outcome[] = [];
@@ -254,14 +257,14 @@ async function outcomesOf(operation: Ask): Promise<readonly Outcome[]> {
   return outcomes;
 }
 
-async function callsInEveryWorld(asks: readonly Ask[]): Promise<readonly FakeCall[]> {
+async function callsInEveryWorld(operations: readonly Operation[]): Promise<readonly FakeCall[]> {
   const autoUnsealed = (["vault", "openbao"] as const).map((product) => {
     const fake = createFakeCluster(["active", "standby", "standby"]);
     for (const { name } of fake.cluster.nodes) fake.node(name).recoverySeal = true;
     return Object.assign(fake, { product });
   });
-  for (const fake of autoUnsealed) for (const { ask } of asks) await settle(ask(contextOf(fake)));
-  const outcomes = await Promise.all(asks.map(outcomesOf));
+  for (const fake of autoUnsealed) for (const { ask } of operations) await settle(ask(contextOf(fake)));
+  const outcomes = await Promise.all(operations.map(outcomesOf));
   return [...autoUnsealed, ...outcomes.flat()].flatMap(({ calls }) => calls);
 }
 

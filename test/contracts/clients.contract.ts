@@ -1,5 +1,5 @@
 import { expect, it } from "@jest/globals";
-import { askMount } from "../../src/diagnosis/clients/ask-mount.ts";
+import { probeMount } from "../../src/diagnosis/clients/probe-mount.ts";
 import { readPkiMount } from "../../src/diagnosis/clients/pki.ts";
 import type { VaultNode } from "../../src/vault/node.ts";
 
@@ -27,8 +27,8 @@ export function clientsContract(nodes: () => { readonly printed: VaultNode; read
     expect(await read(nodes().bare)).toEqual({ dates: ["issuer root 23h", "crl root 72h unwatched"], gap: "denied" });
   });
 
-  it("lets any token ask a mount, and finds no fault in one that is gone", async () => {
-    expect(await askMount(nodes().bare, "pki/", {})).toBeUndefined();
-    expect(await askMount(nodes().bare, "nowhere/", {})).toBeUndefined();
+  it("lets any token probe a mount, and finds no fault in one that is gone", async () => {
+    expect(await probeMount(nodes().bare, "pki/", {})).toBeUndefined();
+    expect(await probeMount(nodes().bare, "nowhere/", {})).toBeUndefined();
   });
 }

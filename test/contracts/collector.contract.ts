@@ -38,7 +38,7 @@ const LABEL = /^[a-z]+(?:_[a-z]+)*$/u;
 const AUTO_UNSEAL = { type: "awskms", recoverySeal: true };
 const ENTERPRISE = { hasVaultOnlyKeys: true, enterprise: true, version: "2.0.4+ent" };
 
-/** Healthy clusters of both products: neither has every path, nor is asked for every one it has. */
+/** Healthy clusters of both products: neither has every path, nor is queried for every one it has. */
 const HEALTHY: readonly (Pick<FakeNode, "health" | "seal"> & { readonly name: string })[] = [
   { name: "OpenBao" },
   { name: "OpenBao with auto-unseal", seal: AUTO_UNSEAL },
@@ -71,7 +71,7 @@ export function collectorContract(create: () => Collector): void {
 
   describe(`collector ${collector.name}`, () => {
     declarations(collector);
-    answers(create);
+    outputContract(create);
     faults(create);
   });
 }
@@ -100,7 +100,7 @@ function declarations(collector: Collector): void {
   });
 }
 
-function answers(create: () => Collector): void {
+function outputContract(create: () => Collector): void {
   it.each(HEALTHY)("emits no family, label or help that it did not declare, and none less, of $name", async (kind) => {
     const collector = create();
 
@@ -137,7 +137,7 @@ function answers(create: () => Collector): void {
       clusters.flatMap(({ calls }) => calls).map(({ path, capabilities }) => ({ path: patternOf(path), capabilities })),
     );
     // What works on its own clock calls nobody in a scrape; its own tests compare its calls with its policy.
-    const permitted = asksInScrapes(collector) ? mergePolicy(collector.policy).filter(isUsedByFakes) : [];
+    const permitted = requestsInScrapes(collector) ? mergePolicy(collector.policy).filter(isUsedByFakes) : [];
     const isUsual = (rule) => collector.name !== "problems" || !isOnSuspicion(rule);
     expect(called.filter(isUsual)).toEqual(permitted.filter(isUsual));
     const held = collector.policy.flatMap(({ capabilities }) => capabilities);
@@ -159,7 +159,7 @@ function answers(create: () => Collector): void {
 }
 
 function faults(create: () => Collector): void {
-  const needsToken = asksInScrapes(create());
+  const needsToken = requestsInScrapes(create());
 
   it.each(STATES.map((state) => ({ state })))("ends when its only node is $state", async ({ state }) => {
     const { families, failure } = await run(create(), fakeCluster({ nodes: [{ name: "vault-0", state }] }));
@@ -214,7 +214,7 @@ function faults(create: () => Collector): void {
   });
 }
 
-function asksInScrapes({ policy, background }: Collector): boolean {
+function requestsInScrapes({ policy, background }: Collector): boolean {
   return policy.length > 0 && background === undefined;
 }
 

@@ -162,7 +162,7 @@ const ROWS: readonly Row[] = [
   { name: "round robin with nodes that are not asked", nodes: 3, play: hidden },
 ];
 
-/** The table of docs/reference/clusters.md. The simulator and the real servers must give the same answers. */
+/** The table of docs/reference/clusters.md. The simulator and the real servers must give the same results. */
 export function describeDeployments(product: ServerProduct, subject: Subject): void {
   it.each(ROWS.filter(({ name, only = product }) => only === product && (subject.rows?.test(name) ?? true)))(
     "$name: quiet when healthy, and its fault is named",

@@ -21,18 +21,18 @@ export type ServerLine = ServerProduct | "vault-2";
 /** What a ceremony says that was not begun, with a threshold of two. */
 export const IDLE: CeremonyStatus = { started: false, progress: 0, required: 2 };
 
-/** What comes of a call: its answer, `done` when it has none, or the reason for which it failed. */
+/** The outcome of a call: its response, `done` when it has none, or the reason for which it failed. */
 export type Outcome = FailureReason | "done" | object;
 
 /** Waits for a call, and gives its outcome instead of throwing. */
 export async function outcomeOf(call: Promise<unknown>): Promise<unknown> {
   return await call.then(
-    (answer) => answer ?? "done",
+    (result) => result ?? "done",
     (error: { readonly reason?: FailureReason }) => error.reason ?? error,
   );
 }
 
-/** What one product has and the other lacks, and what comes of asking each for it. */
+/** The endpoints that only one product has, and the outcome of calling them on each. */
 export const PATHS_APART: readonly ({ readonly endpoint: Endpoint<unknown>; readonly "vault-2"?: Outcome } & Record<
   ServerProduct,
   Outcome

@@ -121,7 +121,7 @@ function appendContract(store: () => RunStore): void {
 function listContract(store: () => RunStore): void {
   const ids = async (filter: RunFilter): Promise<string[]> => (await store().list(filter)).map(({ id }) => id);
 
-  it("gives the newest run first, and no more than were asked for", async () => {
+  it("gives the newest run first, and no more than were requested", async () => {
     for (const id of ["R1", "R2", "R3"]) await store().append(id, 0, [said(id)], summary());
     await store().append("R1", 1, [said("more, which makes it no newer")], summary());
     expect(await ids({ limit: 10 })).toEqual(["R3", "R2", "R1"]);

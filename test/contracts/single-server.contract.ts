@@ -33,13 +33,13 @@ export function singleServerContract(start: () => Promise<SingleServer>): void {
   });
 
   const call = async (method: string, path: string, body?: object) => {
-    const answer = await fetch(`${server.address}/v1/${path}`, {
+    const response = await fetch(`${server.address}/v1/${path}`, {
       method,
       headers: { "x-vault-token": server.rootToken },
       ...(body && { body: JSON.stringify(body) }),
     });
-    const text = await answer.text();
-    return { code: answer.status, body: text === "" ? undefined : (JSON.parse(text) as unknown) };
+    const text = await response.text();
+    return { code: response.status, body: text === "" ? undefined : (JSON.parse(text) as unknown) };
   };
 
   const expectNobodyNamed = async (): Promise<void> => {
@@ -61,7 +61,7 @@ export function singleServerContract(start: () => Promise<SingleServer>): void {
     expect(await node.leader()).toMatchObject({ isSelf: true });
   });
 
-  describe.each(["configuration", "autopilot/state", "snapshot"])("asked for raft's %s", (path) => {
+  describe.each(["configuration", "autopilot/state", "snapshot"])("queried for raft's %s", (path) => {
     it("has no such path, and we say that there is no raft", async () => {
       const errorBody = { errors: ["1 error occurred:\n\t* unsupported path\n\n"] };
       expect(await call("GET", `sys/storage/raft/${path}`)).toEqual({ code: 404, body: errorBody });

@@ -20,7 +20,7 @@ import type { SystemContractOptions } from "./vault-system.contract.ts";
 const QUOTA = { rate: 7.5, intervalSeconds: 10, path: "" };
 const LOOKUP_SELF_POLICY: readonly PolicyRule[] = [{ path: "auth/token/lookup-self", capabilities: ["read"] }];
 
-/** What the changing calls of a node do, and what their answers do not prove. */
+/** The effects of a node's write calls, and what their responses do not prove. */
 export function changesContract({ product, server, open }: SystemContractOptions): void {
   const facts = PRODUCTS[product];
   const active = async (): Promise<VaultNode> => await open().activeNode();
@@ -60,7 +60,7 @@ export function changesContract({ product, server, open }: SystemContractOptions
       expect(await outcomeOf(node.change(tokenExpiry((await node.read(ownOrigin)).accessor)))).toBe("refused");
     });
 
-    it("end a token by its accessor; one that nobody has is answered well too", async () => {
+    it("revoke a token by its accessor; an unknown accessor succeeds too", async () => {
       const node = await active();
       const other = await open({ token: await server().createToken(LOOKUP_SELF_POLICY) }).activeNode();
       const { accessor, path } = await other.read(ownOrigin);

@@ -22,10 +22,10 @@ const LOOKUPS: readonly { readonly endpoint: Endpoint<unknown>; readonly line: s
 const OWN_ACCESSOR: Endpoint<string> = {
   path: "auth/token/lookup-self",
   token: "read",
-  answer: z.object({ data: z.object({ accessor: z.string() }) }).transform(({ data }) => data.accessor),
+  response: z.object({ data: z.object({ accessor: z.string() }) }).transform(({ data }) => data.accessor),
 };
 
-/** What mounts, lists of leases, and lookups of one lease and one token must answer. */
+/** The contract of mounts, lists of leases, and lookups of one lease and one token. */
 export function leasesContract({ server, open }: SystemContractOptions): void {
   const active = async (cluster: VaultCluster): Promise<VaultNode> => await cluster.activeNode();
   const holding = async (rules: readonly PolicyRule[]): Promise<VaultNode> =>

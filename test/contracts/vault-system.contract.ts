@@ -31,7 +31,7 @@ const GUARDED: readonly Guarded[] = [
   { endpoint: exemptPaths, line: `path "sys/quotas/config" { capabilities = ["read"] }` },
 ];
 
-/** What audit, keyring, key ceremonies, quotas and our own token must answer, with a Shamir seal. */
+/** The contract of audit, keyring, key ceremonies, quotas and our own token, with a Shamir seal. */
 export function systemContract({ product, server, open }: SystemContractOptions): void {
   const facts = PRODUCTS[product];
   const change = async (method: VaultRequest["method"], path: string, body?: Json): Promise<unknown> => {
@@ -116,7 +116,7 @@ export function systemContract({ product, server, open }: SystemContractOptions)
     });
 
     it.each(PATHS_APART.map((row) => ({ endpoint: row.endpoint, outcome: row[product] ?? row.vault })))(
-      "answer at $endpoint.path what this product does: $outcome",
+      "respond at $endpoint.path as this product does: $outcome",
       async ({ endpoint, outcome }) => {
         expect(await outcomeOf(read(endpoint))).toEqual(outcome);
       },

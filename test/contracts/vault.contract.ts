@@ -354,7 +354,7 @@ function openCluster(server: ContractCluster, options: OpenOptions): VaultCluste
   });
 }
 
-/** Adds the header by which a standby answers 307 instead of forwarding: the product never sends it. */
+/** Adds the header by which a standby returns 307 instead of forwarding: the product never sends it. */
 function unforwarded(server: ContractCluster): NonNullable<ClusterDependencies["transportFor"]> {
   return ({ name, address }) => {
     const tls = followTlsFiles({ caFile: server.caFile }, { section: "tls" });

@@ -1,4 +1,7 @@
-/* node test/dashboards/compare-queries.ts vault|openbao FILE...: the share of these dashboards' and rule files' queries that sealwatch answers as a direct scrape does. */
+/*
+ * node test/dashboards/compare-queries.ts vault|openbao FILE...: the share of these dashboards' and rule files' queries
+ * that give the same result through sealwatch as with a direct scrape.
+ */
 import { readFile } from "node:fs/promises";
 import { setTimeout } from "node:timers/promises";
 import { parse } from "yaml";
@@ -47,10 +50,10 @@ for (let turn = 0; turn < 400; turn++) {
   await setTimeout(300);
 }
 
-const asked = await Promise.all(queries.map(async (query) => ({ query, answers: await both.ask(query) })));
-const answered = asked.filter(({ answers: [direct] }) => direct.length > 0);
-const different = answered.filter(({ answers }) => !areAlike(answers));
+const results = await Promise.all(queries.map(async (query) => ({ query, answers: await both.ask(query) })));
+const withData = results.filter(({ answers: [direct] }) => direct.length > 0);
+const different = withData.filter(({ answers }) => !areAlike(answers));
 for (const { query, answers } of different) process.stdout.write(`${query}\n  ${JSON.stringify(answers)}\n`);
 process.stdout.write(
-  `${answered.length - different.length} of ${answered.length} alike; ${asked.length - answered.length} have no direct answer\n`,
+  `${withData.length - different.length} of ${withData.length} alike; ${results.length - withData.length} have no direct answer\n`,
 );

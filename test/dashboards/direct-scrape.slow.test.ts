@@ -30,7 +30,7 @@ async function addListener(node: OpenBaoNode): Promise<string> {
 }
 
 describeOnBoth(["openbao", "vault", "openssl", "prometheus"], "sealwatch in place of the direct scrape", (product) => {
-  it("answers as that does for a sealed, an active and a stopped node", async () => {
+  it("gives the same results for a sealed, an active and a stopped node", async () => {
     await using directory = await temporaryDirectory();
     await using cluster = await openBaoForTest({ product, nodes: 1 });
     const withToken = await exporterView(cluster, [createLeasesCollector()]);

@@ -40,8 +40,8 @@ export async function runQuery(
 ): Promise<Series[]> {
   const query = interpolate(expr, view);
   const data = instant
-    ? await ask(view, "query", { query, time: view.to })
-    : await ask(view, "query_range", { query, start: view.from, end: view.to, step: view.step });
+    ? await send(view, "query", { query, time: view.to })
+    : await send(view, "query_range", { query, start: view.from, end: view.to, step: view.step });
   return z
     .object({ result: Result })
     .parse(data)
@@ -60,7 +60,7 @@ export async function runPanel({ targets }: PlacedPanel, view: View): Promise<Se
 export async function choices(query: string, view: View): Promise<string[]> {
   const [, selector = "", label = ""] = /^label_values\((.+), (\w+)\)$/u.exec(query) ?? [];
   const parameters = { "match[]": interpolate(selector, view), start: view.from, end: view.to };
-  return z.array(z.string()).parse(await ask(view, `label/${label}/values`, parameters));
+  return z.array(z.string()).parse(await send(view, `label/${label}/values`, parameters));
 }
 
 /** The text and the colour of a value. A missing one has the colour of the lowest threshold. */
@@ -87,7 +87,7 @@ function interpolate(query: string, { cluster, node = ".*", from, to, step }: Vi
   });
 }
 
-async function ask(view: View, path: string, parameters: Readonly<Record<string, string | number>>): Promise<unknown> {
+async function send(view: View, path: string, parameters: Readonly<Record<string, string | number>>): Promise<unknown> {
   const search = new URLSearchParams();
   for (const [name, value] of Object.entries(parameters)) search.set(name, String(value));
   const response = await fetch(`${view.prometheus}/api/v1/${path}?${search.toString()}`);

@@ -87,8 +87,8 @@ function suite(product: ServerProduct): void {
 
     await soon(async (view) => {
       await world.work(5);
-      const answers = await Promise.all(waiting.map(async (each) => await runPanel(each, view)));
-      waiting = waiting.filter((each, index) => !hasData(each, answers[index] ?? []));
+      const responses = await Promise.all(waiting.map(async (each) => await runPanel(each, view)));
+      waiting = waiting.filter((each, index) => !hasData(each, responses[index] ?? []));
       expect(Object.fromEntries(waiting.map((each) => [each.title, each.fieldConfig?.defaults.noValue]))).toEqual(
         EMPTY,
       );

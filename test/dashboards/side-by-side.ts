@@ -47,7 +47,7 @@ export async function startSideBySide(cluster: OpenBaoCluster, { directory, list
   });
   const running = stack.move();
   return {
-    /** The sorted values of the direct answer, and of that through sealwatch. */
+    /** The sorted values of the direct response, and of that through sealwatch. */
     ask: async (query: string) =>
       await Promise.all([direct.query(query).then(valuesOf), through.query(query).then(valuesOf)]),
     [Symbol.asyncDispose]: async () => await running.disposeAsync(),

@@ -68,15 +68,15 @@ export async function watchCluster(product: ServerProduct, scrapeSeconds: number
   resources.defer(app.stop);
   const startRun = async (runbook: string, inputs: Readonly<Record<string, string>> = {}, drill = false) => {
     const origin = { surface: "cli" } as const;
-    const answer = await app.core.runs.start({
+    const result = await app.core.runs.start({
       runbook,
       inputs: { cluster: "prod", ...inputs },
       by: BOB,
       origin,
       drill,
     });
-    if (!answer.ok) throw new Error(answer.why);
-    return answer.runId;
+    if (!result.ok) throw new Error(result.why);
+    return result.runId;
   };
   const ended = async (runId: string): Promise<void> =>
     void (await seeRun(app, runId, "ended", ({ run }) => run.status === "finished"));

@@ -3,9 +3,9 @@ import { waitFor } from "../../src/demo/wait-for.ts";
 
 describe("waitFor", () => {
   it("gives what the probe gives as soon as that is something, false included", async () => {
-    const answers = [undefined, undefined, false, true];
-    expect(await waitFor("an answer", async () => answers.shift(), { everyMs: 1 })).toBe(false);
-    expect(answers).toEqual([true]);
+    const results = [undefined, undefined, false, true];
+    expect(await waitFor("an answer", async () => results.shift(), { everyMs: 1 })).toBe(false);
+    expect(results).toEqual([true]);
   });
 
   it("takes an error of the probe for a not yet", async () => {

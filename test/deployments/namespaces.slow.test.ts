@@ -102,13 +102,13 @@ describeWith(["openbao", "openssl"], "OpenBao with namespaces", () => {
       const measure = answeredBy("alice", "one auth method");
       const mistyped = await carryOut(world, EMERGENCY, { measure, method: answeredBy("alice", "aprole") });
       expect(mistyped.ended.run).toMatchObject({ text: expect.stringContaining("team/auth/approle/") });
-      const asked = { measure, method: answeredBy("alice", "team/auth/approle"), enough };
-      await carryOut(world, EMERGENCY, { ...asked, how: answeredBy("alice", "block"), block: approvedBy("bob") });
+      const script = { measure, method: answeredBy("alice", "team/auth/approle"), enough };
+      await carryOut(world, EMERGENCY, { ...script, how: answeredBy("alice", "block"), block: approvedBy("bob") });
       expect(await twice(cluster, "team/auth/approle/login", LOGIN)).toEqual([200, 429]);
       const shell = await openShell(world);
       await writeFile(join(world.directory, "operator", ".vault-token"), cluster.rootToken);
       const disabled = await carryOut(world, EMERGENCY, {
-        ...asked,
+        ...script,
         how: answeredBy("alice", "disable"),
         disable: async (moment) => expect(await shell(commandsOf(moment).at(-1) ?? "")).toMatchObject({ code: 0 }),
       });
@@ -214,8 +214,8 @@ async function logInOften(cluster: OpenBaoCluster, namespace: string, times: num
 }
 
 async function twice(cluster: OpenBaoCluster, path: string, body: object): Promise<readonly number[]> {
-  const ask = async () => (await cluster.call(await cluster.activeNode(), "POST", path, body)).statusCode;
-  return [await ask(), await ask()];
+  const send = async () => (await cluster.call(await cluster.activeNode(), "POST", path, body)).statusCode;
+  return [await send(), await send()];
 }
 
 async function hasLeases(cluster: OpenBaoCluster, namespace: string, prefix: string): Promise<boolean> {

@@ -34,18 +34,18 @@ async function startBalancer(nodes: readonly Address[], balancing: Balancing) {
   let turn = 0;
   const codes = balancing === "round-robin" ? [200, 429] : [200];
   const pick = async () => {
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       nodes.map(async ({ address }) => await fetch(`${address}/v1/sys/health`).catch(() => undefined)),
     );
-    const up = nodes.filter((_, index) => codes.includes(answers[index]?.status ?? 0));
+    const up = nodes.filter((_, index) => codes.includes(responses[index]?.status ?? 0));
     return up[turn++ % up.length];
   };
   const server = createServer((incoming, response) => {
     const { method, headers, url = "" } = incoming;
     void pick().then((node) => {
       if (node === undefined) return response.writeHead(503).end("<html>No server is available</html>");
-      const outgoing = request(node.address + url, { method, headers }, (answer) =>
-        answer.pipe(response.writeHead(answer.statusCode ?? 502, answer.headers)),
+      const outgoing = request(node.address + url, { method, headers }, (upstream) =>
+        upstream.pipe(response.writeHead(upstream.statusCode ?? 502, upstream.headers)),
       );
       return incoming.pipe(outgoing.on("error", () => response.destroy()));
     });

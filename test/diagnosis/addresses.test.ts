@@ -6,7 +6,7 @@ import { fakeCluster, NOW } from "../exporter/cluster-fixture.ts";
 import { seen } from "./seen.ts";
 
 describe("the nodes' own cluster addresses", () => {
-  it("are asked for again after ten minutes, or when raft has a node elsewhere", async () => {
+  it("are requested again after ten minutes, or when raft has a node elsewhere", async () => {
     const cluster = fakeCluster({
       nodes: [
         { name: "vault-0", state: "active" },
@@ -24,7 +24,7 @@ describe("the nodes' own cluster addresses", () => {
       },
     });
     const diagnosis = createDiagnosis(createDiagnosisMemory());
-    const asked = async (minute: number): Promise<boolean> => {
+    const isFetchedAt = async (minute: number): Promise<boolean> => {
       cluster.calls.length = 0;
       const clock = { now: () => NOW + minute * 60_000 };
       const { signal } = new AbortController();
@@ -32,7 +32,12 @@ describe("the nodes' own cluster addresses", () => {
       return cluster.calls.some(({ path }) => path === "sys/ha-status");
     };
 
-    expect([await asked(0), await asked(1), await asked(9), await asked(10)]).toEqual([true, false, false, true]);
+    expect([await isFetchedAt(0), await isFetchedAt(1), await isFetchedAt(9), await isFetchedAt(10)]).toEqual([
+      true,
+      false,
+      false,
+      true,
+    ]);
   });
 
   it("are found by the nodes' hosts where each names its API by the address of its pod", () => {

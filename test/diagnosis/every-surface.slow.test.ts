@@ -36,7 +36,7 @@ const WRAPPER = {
   steps: [{ id: "shipped", include: "emergency-seal" }],
 };
 
-/** Asks each surface until it shows this, because some keep a look for seconds. Returns all that they said. */
+/** Queries each surface until it shows this, because some cache a poll's result for seconds. Returns all that they said. */
 async function seeEverywhere({ terminal, slack, app }: DrillWorld, wanted: RegExp): Promise<string> {
   const bob = slack.as(PEOPLE.bob);
   const surfaces: Readonly<Record<string, () => Promise<string>>> = {
@@ -75,11 +75,11 @@ async function seeAlertsForbidUnsealing(world: DrillWorld): Promise<void> {
       summary: expect.stringMatching(/^prod was sealed on purpose at .+ UTC \(run-/u),
       description: expect.stringContaining("Next: Do not unseal."),
     });
-  const asked = await readClusterAlerts(
+  const result = await readClusterAlerts(
     { prometheus: { url: prometheus.address, timeout: 1000 }, env: {}, view: async () => undefined },
     "prod",
   );
-  expect(asked.firing.map(({ name }) => name)).toContain("VaultNoActiveNode");
+  expect(result.firing.map(({ name }) => name)).toContain("VaultNoActiveNode");
   await world.alert("firing", { alertname: "VaultClusterSealed", runbook: "no-leader" });
   expect(JSON.stringify(await slack.waitForMessage(({ text }) => text.includes("VaultClusterSealed")))).toMatch(
     SENTENCE,

@@ -74,7 +74,7 @@ describe("probeNodes", () => {
     expect((await probeOne({ name: "vault-0", ...node }, without))?.state).toBe(state);
   });
 
-  it("gives a frozen node up by its own time-out, so that the others' answers are kept", async () => {
+  it("times out on a frozen node alone, and keeps the other nodes' responses", async () => {
     const cluster = fakeCluster({
       nodes: [
         { name: "vault-0", state: "frozen" },
@@ -128,7 +128,7 @@ describe("probeNodes", () => {
     expect(probed + Math.max(...given)).toBeLessThan(1000);
   });
 
-  it("takes a second that passed while the node answered for no skew", async () => {
+  it("does not count a second that passed during the request as clock skew", async () => {
     const times = [NOW, NOW + 1500];
     const cluster = fakeCluster({
       nodes: [{ name: "vault-0", state: "active", health: { serverTimeSeconds: NOW / 1000 + 1 } }],

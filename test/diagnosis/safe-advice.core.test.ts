@@ -22,8 +22,8 @@ const ORDERS = {
 };
 
 function ordersIn(text) {
-  const asked = text.replaceAll(/Do not [^.]*\./gu, "").replace(/Bring vault-.* back first\./u, "");
-  return Object.keys(ORDERS).filter((kind) => ORDERS[kind].test(asked));
+  const instructions = text.replaceAll(/Do not [^.]*\./gu, "").replace(/Bring vault-.* back first\./u, "");
+  return Object.keys(ORDERS).filter((kind) => ORDERS[kind].test(instructions));
 }
 
 describe.each(PROBLEMS)("the advice on $name", (problem) => {
@@ -192,8 +192,8 @@ describe("in any cluster state", () => {
 });
 
 describe("an accepted outage", () => {
-  const objection = (sketch, asked) =>
-    objectToInstruction(evaluateSketch(sketch), { nodes: ["vault-0"], outage: true, begun: false, ...asked });
+  const objection = (sketch, instructions) =>
+    objectToInstruction(evaluateSketch(sketch), { nodes: ["vault-0"], outage: true, begun: false, ...instructions });
   const DOWN = { nodes: Object.fromEntries(NAMES.map((name) => [name, "closed"])) };
 
   it.each(["stop", "restart"])("waives the quorum for a %s, and nothing else", (kind) => {

@@ -12,18 +12,18 @@ const OPENBAO = { hasVaultOnlyKeys: false, haConnectionHealthy: undefined, heart
 
 const hasAlert = ({ alert }) => alert !== undefined;
 
-/** Among the answered requests, it makes `sys/health` of the standbys time out too. */
+/** In the list of requests that are served, it makes `sys/health` of the standbys time out too. */
 const SLOW_LINK = "slow link";
 
-/** Reads in which only these requests, as `NODE PATH` or `PATH`, are answered. */
-function readsOf(answered: readonly string[], asked: string[] = [], reason: FailureReason = "timeout") {
+/** Reads in which only these requests, as `NODE PATH` or `PATH`, are served. */
+function readsOf(succeeding: readonly string[], requested: string[] = [], reason: FailureReason = "timeout") {
   const node = (name: string) => ({
     health: async () => {
-      if (answered.includes(SLOW_LINK)) throw new FailureError({ reason, retryable: true, message: reason });
+      if (succeeding.includes(SLOW_LINK)) throw new FailureError({ reason, retryable: true, message: reason });
     },
     read: async ({ path }) => {
-      asked.push(`${name} ${path}`);
-      if (!answered.includes(path) && !answered.includes(`${name} ${path}`))
+      requested.push(`${name} ${path}`);
+      if (!succeeding.includes(path) && !succeeding.includes(`${name} ${path}`))
         throw new FailureError({ reason, retryable: true, message: reason });
       return await Promise.resolve(true);
     },
@@ -39,16 +39,16 @@ function readsOf(answered: readonly string[], asked: string[] = [], reason: Fail
 describe.each([
   ["Vault", {}],
   ["OpenBao", OPENBAO],
-])("a leader of %s that stops answering sealwatch", (_product, health) => {
+])("a leader of %s that stops responding to sealwatch", (_product, health) => {
   /** Polls every 10 s, starting with a healthy cluster. */
-  async function follow(answered: readonly string[], indexes: readonly number[], meanwhile = {}) {
+  async function follow(succeeding: readonly string[], indexes: readonly number[], meanwhile = {}) {
     let before: Memory | undefined;
     let reported;
     for (const [turn, raftCommittedIndex] of [100, ...indexes].entries()) {
       const standby = { health, leader: { raftCommittedIndex } };
       const nodes = { "vault-0": turn === 0 ? {} : "silent", "vault-1": standby, "vault-2": standby } as const;
       const sketch = { at: NOW + turn * 10_000, nodes, last: before?.last ?? {} };
-      const [reads, observation] = [readsOf(answered), seen(sketch)];
+      const [reads, observation] = [readsOf(succeeding), seen(sketch)];
       const leader = async () => ({ ...observation.nodes[1].status.leader, ...meanwhile });
       const cluster = { node: (name: string) => ({ ...reads.cluster.node(name), leader }) };
       const { lead } = await withLead({ ...reads, cluster }, observation);
@@ -66,7 +66,7 @@ describe.each([
     expect(reported).toEqual({ names: ["unreachable-leader"], condition: "Degraded" });
   });
 
-  it("nor, without a token, while it answers through a standby and commits writes", async () => {
+  it("nor, without a token, while it responds through a standby and commits writes", async () => {
     expect((await follow(["sys/step-down"], [120, 140, 140])).names).toEqual(["unreachable-leader"]);
   });
 
@@ -83,7 +83,7 @@ describe.each([
     expect((await follow(["sys/step-down"], [120, 120])).names).toEqual(["hanging-leader"]);
   });
 
-  it("is not to be killed if the standbys themselves are too slow to ask it", async () => {
+  it("is not to be killed if the standbys themselves are too slow to query it", async () => {
     expect(await follow([SLOW_LINK], [100, 100])).toEqual({
       names: ["unseen-leader", "silent-node"],
       condition: "Unknown",
@@ -97,7 +97,7 @@ describe.each([
 
 describe("standbys that may not reach the leader", () => {
   /** On OpenBao, where the leader's autopilot has not heard from some. */
-  async function tried(unheard: readonly string[], answered: readonly string[], reason?: FailureReason) {
+  async function tried(unheard: readonly string[], succeeding: readonly string[], reason?: FailureReason) {
     const nodes = { "vault-1": { health: OPENBAO }, "vault-2": { health: OPENBAO } };
     const servers = ["vault-0", "vault-1", "vault-2"].map((id) => ({
       id,
@@ -107,9 +107,9 @@ describe("standbys that may not reach the leader", () => {
       lastContactMs: unheard.includes(id) ? 14_000 : 500,
     }));
     const active = () => ({ raftConfiguration: () => ({ servers }), autopilotState: () => ({ servers }) });
-    const asked: string[] = [];
+    const requested: string[] = [];
     const cut = await notForwarding.read(
-      { ...readsOf(answered, asked, reason), active, observation: seen({ nodes }) },
+      { ...readsOf(succeeding, requested, reason), active, observation: seen({ nodes }) },
       undefined,
     );
     const getsData = { index: 90, standsSince: undefined };
@@ -119,12 +119,12 @@ describe("standbys that may not reach the leader", () => {
     };
     const { problems } = evaluateSketch({ nodes, facts: { notForwarding: cut }, last: { progress } });
     return {
-      asked: asked.length,
+      asked: requested.length,
       told: problems.filter(hasAlert).map(({ name, node = "" }) => `${name} ${node}`.trim()),
     };
   }
 
-  it("are asked nothing while the leader hears from them", async () => {
+  it("get no request while the leader hears from them", async () => {
     expect(await tried([], [])).toEqual({ asked: 0, told: [] });
   });
 

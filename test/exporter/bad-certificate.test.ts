@@ -14,7 +14,7 @@ import { serve } from "./serve.ts";
 const DAY_MS = 86_400_000;
 const day = (days: number): Date => new Date(Math.floor(Date.now() / 1000) * 1000 + days * DAY_MS);
 
-/** A node that answers well whoever accepts its certificate. */
+/** A node that responds normally to any client that accepts its certificate. */
 async function pageOf({ certFile, keyFile }: Certificate, tls: ClusterAddress["tls"]) {
   const files = { cert: readFileSync(certFile), key: readFileSync(keyFile) };
   const health = { initialized: true, sealed: false, standby: false, server_time_utc: 1, version: "2.7.2" };

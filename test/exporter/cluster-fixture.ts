@@ -1,7 +1,7 @@
 import { setImmediate as immediately } from "node:timers/promises";
 import { FAILURE_REASONS, FailureError, type FailureReason } from "../../src/lib/failure.ts";
 import type { PolicyRule } from "../../src/lib/vault-policy.ts";
-import { policyRuleOf } from "../../src/vault/answer-failure.ts";
+import { policyRuleOf } from "../../src/vault/response-failure.ts";
 import type { CallOptions, ListenerProbe } from "../../src/vault/call.ts";
 import type { ClusterIdentity, VaultCluster } from "../../src/vault/cluster.ts";
 import { detectProduct } from "../../src/vault/create-cluster.ts";
@@ -12,7 +12,7 @@ import type { SysSealStatus } from "../../src/vault/endpoints/seal.ts";
 import type { VaultNode } from "../../src/vault/node.ts";
 import { createFakeCluster, type Interceptor } from "../actions/fake-cluster.ts";
 import { NO_LISTENER } from "../vault/fake-node.ts";
-import { SYSTEM_ANSWERS } from "./system-answers.ts";
+import { SYSTEM_RESPONSES } from "./system-responses.ts";
 
 /** The time of every fake clock and of every fake node's: 2026-11-22 03:02:00 UTC. */
 export const NOW = Date.UTC(2026, 10, 22, 3, 2, 0);
@@ -20,7 +20,7 @@ export const NOW = Date.UTC(2026, 10, 22, 3, 2, 0);
 /** The cluster id that every fake node has, unless it says another. */
 export const OUR_ID = "11111111-2222-3333-4444-555555555555";
 
-/** How a fake node behaves. `denied` answers token-free calls as an active node and refuses the others. */
+/** How a fake node behaves. `denied` responds to token-free calls as an active node and refuses the others. */
 export type FakeState =
   "active" | "standby" | "sealed" | "uninitialized" | "unreachable" | "denied" | "garbage" | "slow" | "frozen";
 
@@ -51,19 +51,22 @@ export type FakeClusterOptions = {
   readonly autopilot?: AutopilotState | FailureReason;
   readonly irrevocable?: Readonly<Record<string, number>> | FailureReason;
   readonly metrics?: string;
-  /** Bodies (or reasons of failures) by path, `?list=true` behind lists; over `SYSTEM_ANSWERS`. What is in neither is not found. */
+  /**
+   * Bodies (or reasons of failures) by path, `?list=true` behind lists; over `SYSTEM_RESPONSES`. What is in neither is
+   * not found.
+   */
   readonly answers?: Readonly<Record<string, unknown>>;
 };
 
 /** A fake cluster that remembers which paths were called with a token, and by which node. */
 export type FakeCluster = VaultCluster & { readonly calls: FakeCall[] };
 
-/** A call with a token: who was asked, and the policy that it took. */
+/** A call with a token: who was queried, and the policy that it took. */
 export type FakeCall = PolicyRule & { readonly node: string };
 
 const METRICS = `# HELP vault_expire_num_leases vault_expire_num_leases\n# TYPE vault_expire_num_leases gauge\nvault_expire_num_leases 42\n`;
 
-/** The fake cluster answers these from the states of its nodes. */
+/** The fake cluster derives these from the states of its nodes. */
 const FROM_STATE =
   /^sys\/(?:health|seal-status|leader|leases\/count|storage\/raft\/(?:configuration|autopilot\/state))$/u;
 
@@ -102,7 +105,7 @@ function exporterRequests(options: FakeClusterOptions, calls: FakeCall[]): Inter
     if (request.signal === undefined || request.timeoutMs === undefined)
       unexpected("a call without a signal and a time-out");
     const path = pathOf(request);
-    const usual = how === "stream" ? undefined : SYSTEM_ANSWERS[path];
+    const usual = how === "stream" ? undefined : SYSTEM_RESPONSES[path];
     const stated = path === "sys/metrics" ? (options.metrics ?? METRICS) : (options.answers?.[path] ?? usual);
     const given = FROM_STATE.test(path) && !("isEndpointRead" in request) ? undefined : stated;
     const message = `cannot read ${path} on ${node}`;

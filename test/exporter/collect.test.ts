@@ -133,14 +133,14 @@ describe("collect", () => {
     ]);
   });
 
-  it("asks the nodes once a scrape, so that two collectors never contradict each other", async () => {
-    let asked = 0;
+  it("queries the nodes once a scrape, so that two collectors never contradict each other", async () => {
+    let requests = 0;
     const counted = {
       ...cluster,
       nodes: cluster.nodes.map((node) => ({
         ...node,
         sealStatus: (options: Parameters<typeof node.sealStatus>[0]) => {
-          asked += 1;
+          requests += 1;
           return node.sealStatus(options);
         },
       })),
@@ -153,7 +153,7 @@ describe("collect", () => {
 
     await scrape(counted, [probing("one"), probing("two")]);
 
-    expect(asked).toBe(1);
+    expect(requests).toBe(1);
   });
 
   it("measures how long a collector took by the clock that it was given", async () => {

@@ -19,13 +19,13 @@ const HEADER = "header-canary";
 
 type Vault = AsyncDisposable & { readonly address: string; readonly paths: string[] };
 
-/** A Vault that answers token-free calls, refuses the others, and has a secret in every header and body. */
-async function startVault(answer: (path: string) => readonly [number, unknown]): Promise<Vault> {
+/** A Vault that responds to token-free calls, refuses the others, and has a secret in every header and body. */
+async function startVault(respond: (path: string) => readonly [number, unknown]): Promise<Vault> {
   const paths: string[] = [];
   const server: Server = createServer((request, response) => {
     const path = (request.url ?? "").replace("/v1/", "");
     paths.push(path);
-    const [status, body] = answer(path);
+    const [status, body] = respond(path);
     response.writeHead(status, { "content-type": "application/json", "x-secret": HEADER }).end(JSON.stringify(body));
   }).listen(0, "127.0.0.1");
   await once(server, "listening");
@@ -63,7 +63,7 @@ const seal = {
 };
 const leader = { ha_enabled: true, is_self: true, leader_address: "", leader_cluster_address: "" };
 
-function answers(path: string): readonly [number, unknown] {
+function defaultResponse(path: string): readonly [number, unknown] {
   if (path === "sys/health") return [200, health];
   if (path === "sys/seal-status") return [200, seal];
   if (path === "sys/leader") return [200, leader];
@@ -99,7 +99,7 @@ const failing: Collector = {
 
 describe("GET /probe?debug=true", () => {
   it("shows every call with its code, how each collector fared, and then the metrics", async () => {
-    await using vault = await startVault(answers);
+    await using vault = await startVault(defaultResponse);
     const recorder = createCallRecorder(clock);
     const cluster = clusterOf("prod", vault, recorder);
     await using served = await serve({ clusters: [cluster], collectors: [createNodeCollector(), raft], recorder });
@@ -128,7 +128,7 @@ describe("GET /probe?debug=true", () => {
   });
 
   it("shows no token, no header and no body, whatever fails", async () => {
-    await using vault = await startVault(answers);
+    await using vault = await startVault(defaultResponse);
     const recorder = createCallRecorder(clock);
     const history = createProbeHistory();
     const cluster = clusterOf("prod", vault, recorder);
@@ -167,10 +167,10 @@ describe("GET /probe?debug=true", () => {
       deadline: () => over.signal,
     });
 
-    const asking = fetch(`${served.url}/probe?target=prod&debug=true`);
+    const pending = fetch(`${served.url}/probe?target=prod&debug=true`);
     await hanging;
     over.abort();
-    const page = await (await asking).text();
+    const page = await (await pending).text();
     await cluster.close();
     server.closeAllConnections();
     server.close();
@@ -179,9 +179,9 @@ describe("GET /probe?debug=true", () => {
   });
 
   it("keeps the calls of two probes at the same time apart", async () => {
-    await using prod = await startVault(answers);
+    await using prod = await startVault(defaultResponse);
     await using stage = await startVault((path) =>
-      path === "sys/seal-status" ? [500, { errors: ["broken"] }] : answers(path),
+      path === "sys/seal-status" ? [500, { errors: ["broken"] }] : defaultResponse(path),
     );
     const recorder = createCallRecorder(clock);
     const clusters = [clusterOf("prod", prod, recorder), clusterOf("stage", stage, recorder)];

@@ -34,7 +34,7 @@ function cluster(): FakeCluster {
   });
 }
 
-/** Asks without fetch's own headers, and gives the bytes as they came. */
+/** Sends a request without fetch's own headers, and gives the bytes as they came. */
 async function raw(url: string, headers: Record<string, string>, method = "GET") {
   const [response] = (await once(request(url, { method, headers }).end(), "response")) as [
     AsyncIterable<Buffer> & { readonly statusCode: number; readonly headers: Record<string, string | undefined> },
@@ -102,22 +102,22 @@ describe("compression", () => {
     await using served = await serve({ clusters: [cluster()], collectors });
     const headers: Record<string, string> = accept === undefined ? {} : { "accept-encoding": accept };
 
-    const answer = await raw(`${served.url}/metrics`, headers);
+    const response = await raw(`${served.url}/metrics`, headers);
 
-    expect(answer.headers["content-encoding"]).toBe(encoding);
-    expect(answer.headers["vary"]).toBe("Accept, Accept-Encoding");
-    const page = encoding === "gzip" ? gunzipSync(answer.body) : answer.body;
+    expect(response.headers["content-encoding"]).toBe(encoding);
+    expect(response.headers["vary"]).toBe("Accept, Accept-Encoding");
+    const page = encoding === "gzip" ? gunzipSync(response.body) : response.body;
     expect(page.toString("utf8")).toContain(`sealwatch_node_up{vault_cluster="prod",vault_node="vault-0"} 1\n`);
   });
 });
 
 describe("HEAD", () => {
-  it("has the headers of the page, and nobody is asked for it", async () => {
-    const asked: string[] = [];
+  it("has the headers of the page, and queries no node", async () => {
+    const requested: string[] = [];
     const watched: Collector = {
       ...compat,
       collect: async () => {
-        asked.push("asked");
+        requested.push("asked");
         return [];
       },
     };
@@ -133,7 +133,7 @@ describe("HEAD", () => {
       expect(headers["content-type"]).toContain("openmetrics");
     }
     expect((await raw(`${served.url}/probe?target=nobody`, {}, "HEAD")).status).toBe(400);
-    expect(asked).toEqual([]);
+    expect(requested).toEqual([]);
   });
 });
 

@@ -11,7 +11,7 @@ import { DOOMED, fakeKeyWatch, DENIED, FORBIDDEN } from "../kms/fake-watch.ts";
 import { createManualTime } from "../runs/runner/manual-time.ts";
 import { autopilotServer, autopilotState, fakeCluster, NOW, raftServer, type FakeCluster } from "./cluster-fixture.ts";
 import { clusterWith } from "./lease-walk/watched-cluster.ts";
-import { NATIVE_METRICS, recorded } from "./system-answers.ts";
+import { NATIVE_METRICS, recorded } from "./system-responses.ts";
 
 /** FullWorld is clusters in so many states that every family has a sample. */
 export type FullWorld = {

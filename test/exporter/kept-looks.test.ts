@@ -67,7 +67,7 @@ describe("a poll with cached responses", () => {
 
   it("reads for itself when the reader that it waits for leaves", async () => {
     const { get } = createKeptAnswers(() => 15_000);
-    const ask = async (read: () => Promise<string>) =>
+    const send = async (read: () => Promise<string>) =>
       await get(
         { key: "a", what: "a", intervals: 1, call: {}, read },
         { reader: "scrape", at: 0, clock: { now: () => 0 } },
@@ -75,7 +75,7 @@ describe("a poll with cached responses", () => {
     const left = new FailureError({ reason: "aborted", retryable: true, message: "left" });
 
     expect(
-      await Promise.allSettled([ask(async () => await Promise.reject(left)), ask(async () => "own")]),
+      await Promise.allSettled([send(async () => await Promise.reject(left)), send(async () => "own")]),
     ).toMatchObject([{ reason: left }, { value: { value: "own" } }]);
   });
 });

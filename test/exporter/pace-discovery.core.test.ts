@@ -59,7 +59,7 @@ describe("with one address", () => {
 });
 
 describe("raft discovery", () => {
-  it("takes the members from the scrapes within 5 s, and asks by itself without them", async () => {
+  it("takes the members from the scrapes within 5 s, and queries by itself without them", async () => {
     await using world = await start({ product: "vault" }, 3);
     const { world: around, time } = manualWorld();
     const question = { scheme: "http", port: 8200, refresh: 30_000, configured: [] } as const;

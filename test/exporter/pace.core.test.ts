@@ -16,7 +16,7 @@ async function start(options?: Parameters<typeof startPacedWatch>[1], product: "
   const held = new AsyncDisposableStack();
   const vault = held.use(await startSimulatedCluster({ clock: systemClock, product }));
   const watch = held.use(await startPacedWatch(vault, options));
-  const asked = async (work: () => Promise<unknown>): Promise<readonly string[]> => {
+  const requestsDuring = async (work: () => Promise<unknown>): Promise<readonly string[]> => {
     const from = vault.calls.length;
     await work();
     return vault.calls
@@ -26,7 +26,7 @@ async function start(options?: Parameters<typeof startPacedWatch>[1], product: "
   };
   await watch.scrape();
   await watch.scrape();
-  return { ...watch, vault, asked, [Symbol.asyncDispose]: async () => await held.disposeAsync() };
+  return { ...watch, vault, asked: requestsDuring, [Symbol.asyncDispose]: async () => await held.disposeAsync() };
 }
 
 describe("audited reads", () => {

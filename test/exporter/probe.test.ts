@@ -20,7 +20,7 @@ const something: Collector = {
 
 /** Two clusters; `vault-0` is in both. Every call to any of their nodes is counted. */
 function world() {
-  const asked: string[] = [];
+  const requested: string[] = [];
   const cluster = (name: string, nodes: readonly string[]): FakeCluster => {
     const made = fakeCluster({
       name,
@@ -29,18 +29,18 @@ function world() {
     const watched = made.nodes.map((node) => ({
       ...node,
       health: (options: Parameters<typeof node.health>[0]) => {
-        asked.push(`${name}/${node.name}`);
+        requested.push(`${name}/${node.name}`);
         return node.health(options);
       },
       leader: (options: Parameters<typeof node.leader>[0]) => {
-        asked.push(`${name}/${node.name}`);
+        requested.push(`${name}/${node.name}`);
         return node.leader(options);
       },
     }));
     return { ...made, nodes: watched };
   };
   const clusters = [cluster("prod", ["vault-0", "vault-1"]), cluster("stage", ["vault-0", "other-1"])];
-  return { clusters, asked: () => [...new Set(asked)].sort() };
+  return { clusters, asked: () => [...new Set(requested)].sort() };
 }
 
 const collectors = [createNodeCollector(), createLeadershipCollector(), raft];
@@ -51,7 +51,7 @@ async function get(url: string): Promise<{ status: number; page: string }> {
 }
 
 describe("GET /probe", () => {
-  it("shows one cluster, and asks no other", async () => {
+  it("shows one cluster, and queries no other", async () => {
     const { clusters, asked } = world();
     await using served = await serve({ clusters, collectors });
 
@@ -74,7 +74,7 @@ describe("GET /probe", () => {
   it.each([
     { name: "its cluster and name", target: "stage/vault-0" },
     { name: "its name alone, when no other node has it", target: "other-1" },
-  ])("asks one node only, by $name, without a token and without a word about the cluster", async ({ target }) => {
+  ])("queries one node only, by $name, without a token and without cluster-wide metrics", async ({ target }) => {
     const { clusters, asked } = world();
     await using served = await serve({ clusters, collectors });
 
@@ -108,7 +108,7 @@ describe("GET /probe", () => {
     expect(await leader()).toBe(before);
   });
 
-  it("runs the module that is asked for", async () => {
+  it("runs the module that is requested", async () => {
     await using served = await serve({
       clusters: world().clusters,
       collectors,

@@ -103,7 +103,7 @@ describeWith(["openbao", "openssl"], "the exporter on a real cluster of three", 
     expect((await untilMargin(1)).get(of("node_sealed", sealed))).toBe(0);
   });
 
-  it("answers in time while a node is frozen, and says that it is unreachable and not sealed", async () => {
+  it("responds in time while a node is frozen, and says that it is unreachable and not sealed", async () => {
     const node = await standby();
 
     node.suspend();

@@ -71,7 +71,7 @@ sealwatch_something{vault_cluster="stage"} 7
 `);
   });
 
-  it("answers by the deadline that Prometheus told, with the expected nodes, though everything hangs", async () => {
+  it("responds by the deadline that Prometheus sent, with the expected nodes, though everything hangs", async () => {
     const timeouts: number[] = [];
     const clusters = [fakeCluster({ nodes: [{ name: "vault-0", state: "frozen" }] })];
     const collectors = [collector(() => new Promise(() => {}))];
@@ -121,7 +121,7 @@ sealwatch_something{vault_cluster="stage"} 7
     );
   });
 
-  it("stops asking Vault when nobody waits for the page any more, and calls that no failure", async () => {
+  it("stops querying Vault when nobody waits for the page any more, and calls that no failure", async () => {
     const warnings: LogFacts[] = [];
     const { promise: started, resolve: start } = Promise.withResolvers<void>();
     const { promise: stopped, resolve: stop } = Promise.withResolvers<void>();
@@ -180,7 +180,7 @@ describe("every other path and method", () => {
     expect([response.status, await response.text()]).toEqual([404, "not the router's"]);
   });
 
-  it("answers HEAD like GET, without the page", async () => {
+  it("responds to HEAD like GET, without the page", async () => {
     await using served = await serve({});
 
     const response = await fetch(`${served.url}/metrics`, { method: "HEAD" });

@@ -3,7 +3,7 @@ import { describe, expect, it } from "@jest/globals";
 import { gauge, withValue, type Collector } from "../../src/exporter/collector.ts";
 import { collect, prepareReads } from "../../src/exporter/scrape.ts";
 import { nativeCluster } from "./native/native-cluster.ts";
-import { page, type AnswerMetrics, type NativeServerOptions } from "./native/native-server.ts";
+import { page, type MetricsHandler, type NativeServerOptions } from "./native/native-server.ts";
 import { readPage, samplesIn } from "./native/read-page.ts";
 
 const PAGE = [
@@ -44,20 +44,20 @@ const reader: Collector = {
 };
 
 /** Writes a begin and then nothing more. */
-const stalling: AnswerMetrics = (response) => {
+const stalling: MetricsHandler = (response) => {
   response.write(PAGE.slice(0, 130));
 };
-const dying: AnswerMetrics = (response) => {
+const dying: MetricsHandler = (response) => {
   response.write(`${PAGE}# TYPE vault_z gauge\nvault_z 1`, () => response.destroy());
 };
 const failing =
-  (code: number, message: string): AnswerMetrics =>
+  (code: number, message: string): MetricsHandler =>
   (response: ServerResponse) => {
     response.writeHead(code, { "Content-Type": "application/json" }).end(JSON.stringify({ errors: [message] }));
   };
 
 describe("a scrape with passthrough", () => {
-  it("asks no node for its own metrics when they are off and no collector wants any", async () => {
+  it("queries no node for its own metrics when they are off and no collector wants any", async () => {
     await using nodes = await nativeCluster([active]);
 
     const { native, families } = await readPage([nodes.cluster], { mode: "off" });
@@ -81,7 +81,7 @@ describe("a scrape with passthrough", () => {
     expect(nodes.servers.map(({ reads }) => reads())).toEqual([1, 1, 1]);
   });
 
-  it("reads the active node alone when that is asked for", async () => {
+  it("reads the active node alone when that is requested", async () => {
     await using nodes = await nativeCluster([standby, active]);
 
     const { native, families } = await readPage([nodes.cluster], { mode: "active", collectors: [reader] });
@@ -138,7 +138,7 @@ describe("a scrape with passthrough", () => {
     expect(outcomes[0]?.failure).toBeUndefined();
   });
 
-  it("does not ask a node for metrics that told nothing of itself", async () => {
+  it("does not query a node for metrics that reported nothing of itself", async () => {
     await using nodes = await nativeCluster([{ state: "unanswering", metrics: page(PAGE) }, active]);
 
     const { native, families } = await readPage([nodes.cluster], { timeoutMs: 1500 });
@@ -158,7 +158,7 @@ describe("a scrape with passthrough", () => {
   });
 
   it("ends by its deadline when a node writes a little again and again", async () => {
-    const dripping: AnswerMetrics = (response) => {
+    const dripping: MetricsHandler = (response) => {
       const timer = setInterval(() => response.write("# a little\n"), 5);
       response.on("close", () => clearInterval(timer));
     };
@@ -173,7 +173,7 @@ describe("a scrape with passthrough", () => {
   it("cuts off a node whose page has no end, and has the others' and the collectors' whole", async () => {
     let block = 0;
     const long = "x".repeat(10_000);
-    const endless: AnswerMetrics = (response) => {
+    const endless: MetricsHandler = (response) => {
       const lines = (): string =>
         Array.from({ length: 10 }, (_line, index) => `vault_core_bytes{a="${block}-${index}${long}"} 1\n`).join("");
       const more = (): void => {
@@ -219,7 +219,7 @@ describe("a scrape with passthrough", () => {
   it("ends every call when whoever reads the page leaves", async () => {
     const { promise: closed, resolve } = Promise.withResolvers<string>();
     let line = 0;
-    const endless: AnswerMetrics = (response) => {
+    const endless: MetricsHandler = (response) => {
       const more = (): void => {
         while (response.write(`vault_z{a="${(line += 1)}"} 1\n`));
       };

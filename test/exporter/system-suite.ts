@@ -91,9 +91,9 @@ export function systemSuite(product: ServerProduct): void {
   });
 
   const change = async (method: string, path: string, body?: unknown): Promise<unknown> => {
-    const answer = await bao.call(await bao.activeNode(), method, path, body);
-    expect(answer.statusCode).toBeLessThan(300);
-    return answer.body;
+    const response = await bao.call(await bao.activeNode(), method, path, body);
+    expect(response.statusCode).toBeLessThan(300);
+    return response.body;
   };
 
   it("are all read with no more than the declared policy", async () => {

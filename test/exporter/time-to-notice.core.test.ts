@@ -9,7 +9,7 @@ import { createKeptAnswers } from "../../src/vault/kept-answers.ts";
 import { readRules, SUBJECTS } from "../alerts/read-alerts.ts";
 import { fakeCluster } from "./cluster-fixture.ts";
 import { INTERVAL_MS, startPacedWatch } from "./paced-watch.ts";
-import { recorded } from "./system-answers.ts";
+import { recorded } from "./system-responses.ts";
 
 async function start(product: "vault" | "openbao") {
   const held = new AsyncDisposableStack();
@@ -30,12 +30,12 @@ const criticalOf = (page: string): readonly string[] =>
   [...page.matchAll(/^sealwatch_problem\{.*problem="([^"]+)".*severity="critical"/gmu)].map(([, name = ""]) => name);
 
 async function removeStandby(vault: SimulatedCluster): Promise<void> {
-  const answer = await fetch(`${vault.nodes[0]?.address}/v1/sys/storage/raft/remove-peer`, {
+  const response = await fetch(`${vault.nodes[0]?.address}/v1/sys/storage/raft/remove-peer`, {
     method: "PUT",
     headers: { "x-vault-token": vault.rootToken },
     body: JSON.stringify({ server_id: "vault-2" }),
   });
-  expect(answer.ok).toBe(true);
+  expect(response.ok).toBe(true);
 }
 
 type Fault = (vault: SimulatedCluster) => Promise<void> | void;

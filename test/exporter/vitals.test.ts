@@ -46,7 +46,7 @@ it("takes the latency from the growth of one leader's counters", () => {
 
   scrape("requests", counted(10, 100));
   scrape("requests", counted(12, 110));
-  // A second scraper gets the same answer.
+  // A second scraper gets the same response.
   scrape("requests", counted(12, 110));
   expect(vital("latency")?.value).toBe(0.2);
   scrape("requests", counted(90, 200), { node: "vault-1" });

@@ -12,7 +12,7 @@ describe("damaged input", () => {
     expect(Math.min(taken, refused)).toBeGreaterThan(5);
   });
 
-  it("is answered also when a form's id is toString, which every object has", async () => {
+  it("is handled even when a form's id is toString, which every object has", async () => {
     const metadata = JSON.stringify({ channel: "C1", for: "U0BOB" });
     const view = { callback_id: "toString", private_metadata: metadata, state: { values: {} } };
     const body = { team_id: "T1", user: { id: "U0BOB", team_id: "T1" }, view };

@@ -183,7 +183,7 @@ describeWith(["helm"], "what the chart adds on request", () => {
       ).toBe("/ /runs /runbooks /sign-in /mcp /api");
     });
 
-    it("is refused without a host, because it would answer to every name", async () => {
+    it("is refused without a host, because it would match every name", async () => {
       await expect(render({ ingress: { enabled: true } })).rejects.toThrow("set config.externalUrl");
     });
   });

@@ -110,7 +110,7 @@ type Stored = Manifest & { readonly metadata: { readonly uid: string; readonly d
 
 /** Every object of every resource that the API server has, by kind, namespace and name. */
 async function everyObject(): Promise<ReadonlyMap<string, Stored>> {
-  // The first is no stored object, and asks for components that do not run here. The API server renews the second.
+  // The first is no stored object, and queries components that do not run here. The API server renews the second.
   const resources = (await kubectl("api-resources", "--verbs=list", "-o", "name"))
     .split("\n")
     .filter((name) => !["", "componentstatuses", "leases.coordination.k8s.io"].includes(name));
@@ -248,9 +248,9 @@ describeWith(["etcd", "kube-apiserver", "openssl", "helm", "kubectl"], "the char
       };
       patch = async (resource, body) => {
         const options = { dispatcher, method: "PATCH", headers, body: JSON.stringify(body) };
-        const answer = await request(`${api.address}${resource}/vault?dryRun=All`, options);
-        const { message } = (await answer.body.json()) as { message?: string };
-        return answer.statusCode === 200 ? "allowed" : `${answer.statusCode} ${message}`;
+        const response = await request(`${api.address}${resource}/vault?dryRun=All`, options);
+        const { message } = (await response.body.json()) as { message?: string };
+        return response.statusCode === 200 ? "allowed" : `${response.statusCode} ${message}`;
       };
       // The API server loads policies and Roles a moment after it stored them.
       await waitFor("the policy at work", async () =>

@@ -210,7 +210,7 @@ describeWith(["helm"], "the chart under the real helm", () => {
       expect(JSON.stringify(release.manifests)).not.toMatch(/xox[abp]-|xapp-|hvs\.|"s\.[A-Za-z0-9]{24}/u);
     });
 
-    it("is asked for its health where the program answers", () => {
+    it("has health probes on endpoints that the program serves", () => {
       expect(container.ports).toEqual([{ name: "http", containerPort: 9410, protocol: "TCP" }]);
       expect(container.startupProbe.httpGet).toEqual({ path: "/-/healthy", port: "http" });
       expect(container.livenessProbe.httpGet).toEqual({ path: "/-/healthy", port: "http" });

@@ -28,7 +28,7 @@ type PodSpec = { readonly containers: readonly [Container]; readonly volumes: re
 export type Pod = AsyncDisposable & {
   /** Gives `host:port` of the container's port with this name. */
   readonly hostOf: (portName: string) => string;
-  /** Makes the startup, liveness and readiness probe, and gives the status of each answer, or the error's message. */
+  /** Makes the startup, liveness and readiness probe, and gives the status of each response, or the error's message. */
   readonly probe: () => Promise<readonly (number | string)[]>;
   /** Brings the mounted ConfigMaps and Secrets up to date. */
   readonly sync: () => Promise<void>;
@@ -70,7 +70,7 @@ export async function startPod(api: KubernetesApi, namespace: string, deployment
   // A kubelet verifies no certificate and shows none.
   const dispatcher = new Agent({ connect: { rejectUnauthorized: false }, pipelining: 0 });
   stack.defer(async () => await dispatcher.destroy());
-  const ask = async ({ httpGet: { scheme, port, path } }: Probe): Promise<number | string> =>
+  const runProbe = async ({ httpGet: { scheme, port, path } }: Probe): Promise<number | string> =>
     await request(`${scheme.toLowerCase()}://${hostOf(port)}${path}`, { dispatcher }).then(
       ({ statusCode }) => statusCode,
       ({ message }: Error) => message,
@@ -79,7 +79,7 @@ export async function startPod(api: KubernetesApi, namespace: string, deployment
   return {
     hostOf,
     probe: async () =>
-      await Promise.all([container.startupProbe, container.livenessProbe, container.readinessProbe].map(ask)),
+      await Promise.all([container.startupProbe, container.livenessProbe, container.readinessProbe].map(runProbe)),
     sync,
     output: served.output,
     [Symbol.asyncDispose]: async () => await owned.disposeAsync(),

@@ -41,7 +41,7 @@ export async function render(values: object, ...args: readonly string[]): Promis
   return { text, all, of: (kind) => all.filter((manifest) => manifest.kind === kind) };
 }
 
-/** A cluster of the configuration whose node never answers. */
+/** A cluster of the configuration whose node never responds. */
 export function cluster(more: object = {}): object {
   return { name: "prod", nodes: [{ name: "vault-0", address: "http://127.0.0.1:1" }], ...more };
 }

@@ -28,18 +28,18 @@ describeWith(["moto"], "a configured key of AWS KMS", () => {
   };
   /** Stands before moto, which throttles nothing and has no key policies. Its refusal is as KMS documents it. */
   const refusing = async (operation: string, type: string) => {
-    const asked: string[] = [];
+    const requests: string[] = [];
     const server = await serveHttp((response, request) => {
       const headers = request.headers as Record<string, string>;
-      asked.push(headers["authorization"] ?? "");
+      requests.push(headers["authorization"] ?? "");
       if (headers["x-amz-target"] === `TrentService.${operation}`)
         response.writeHead(400).end(JSON.stringify({ __type: type, message: JSON.stringify(MOTO_KEYS) }));
       else
         void text(request)
           .then(async (body) => await fetch(endpoint, { method: "POST", headers, body }))
-          .then(async (answer) => response.writeHead(answer.status).end(await answer.text()));
+          .then(async (upstream) => response.writeHead(upstream.status).end(await upstream.text()));
     });
-    return { endpoint: resources.use(server).endpoint, asked };
+    return { endpoint: resources.use(server).endpoint, asked: requests };
   };
   const REFUSALS: Partial<Record<Situation, readonly [operation: string, type: string]>> = {
     denied: ["DescribeKey", "AccessDeniedException"],
@@ -69,7 +69,7 @@ describeWith(["moto"], "a configured key of AWS KMS", () => {
     );
   });
 
-  it("reads the rotation only when asked to, and keeps the state when that is denied", async () => {
+  it("reads the rotation only when configured, and keeps the state when that is denied", async () => {
     const { alias } = await createKey();
     const denying = { endpoint: (await refusing("GetKeyRotationStatus", "AccessDeniedException")).endpoint };
 
@@ -91,7 +91,7 @@ describeWith(["moto"], "a configured key of AWS KMS", () => {
     expect(rotated).toBeGreaterThan(key.createdAt ?? Infinity);
   });
 
-  it("is asked with the credentials of the role", async () => {
+  it("is called with the credentials of the role", async () => {
     const { alias } = await createKey();
     const kms = await refusing("nothing", "");
 

@@ -50,20 +50,20 @@ describeWith(["moto"], "a key of AWS KMS", () => {
   });
 });
 
-const answering = async (status: number, body: string) =>
+const respondingWith = async (status: number, body: string) =>
   await serveHttp((response) => void response.writeHead(status).end(body));
 
 /** AWS repeats parts of the request in some messages. */
 const refusal = (type: string): string => JSON.stringify({ __type: type, message: JSON.stringify(MOTO_KEYS) });
 
-describe("an answer of AWS KMS", () => {
+describe("a response of AWS KMS", () => {
   it.each([
     { said: "Updating", state: "enabled" },
     { said: "PendingReplicaDeletion", state: "pending-deletion" },
     { said: "PendingImport", state: "unavailable" },
     { said: "AStateOfTomorrow", state: "unavailable" },
   ])("that says $said means $state", async ({ said, state }) => {
-    await using server = await answering(200, JSON.stringify({ KeyMetadata: { KeyId: "k", KeyState: said } }));
+    await using server = await respondingWith(200, JSON.stringify({ KeyMetadata: { KeyId: "k", KeyState: said } }));
 
     expect(await read(server.endpoint)).toMatchObject({ state, deletionAt: undefined });
   });
@@ -83,7 +83,7 @@ describe("an answer of AWS KMS", () => {
       reason: "invalid-answer",
     },
   ])("with $name is a failure that holds no credentials", async ({ status, body, reason }) => {
-    await using server = await answering(status, body);
+    await using server = await respondingWith(status, body);
 
     const failure: unknown = await read(server.endpoint).catch((error: unknown) => error);
 
@@ -92,14 +92,14 @@ describe("an answer of AWS KMS", () => {
   });
 
   it("has the expiry of imported material and the next rotation, of which moto knows nothing", async () => {
-    const answer = { KeyMetadata: { KeyId: "k", KeyState: "Enabled", ValidTo: 2e9 }, NextRotationDate: 1.9e9 };
-    await using server = await answering(200, JSON.stringify(answer));
+    const payload = { KeyMetadata: { KeyId: "k", KeyState: "Enabled", ValidTo: 2e9 }, NextRotationDate: 1.9e9 };
+    await using server = await respondingWith(200, JSON.stringify(payload));
 
     expect(await read(server.endpoint, "k", never, true)).toMatchObject({ expiresAt: 2e12, rotatesAt: 1.9e12 });
   });
 
   it("that never comes, because nothing listens, is unreachable", async () => {
-    const server = await answering(200, "{}");
+    const server = await respondingWith(200, "{}");
     await server[Symbol.asyncDispose]();
 
     await expect(read(server.endpoint)).rejects.toMatchObject({ reason: "unreachable", retryable: true });

@@ -3,7 +3,7 @@ import { azureWays, createAzureKey, type AzureWays } from "../../src/kms/azure.t
 import { serveHttp } from "../backup/fault-server.ts";
 import { closedAddress, keyServiceContract, readOnce, type Situation } from "../contracts/key-service.contract.ts";
 import {
-  answerAsKeyVault,
+  handleAsKeyVault,
   bundle,
   CREATED,
   PURGED,
@@ -28,7 +28,7 @@ async function keyAt(vault: KeyVault | "closed", more: object = {}) {
   const endpoint =
     vault === "closed"
       ? await closedAddress()
-      : servers.use(await serveHttp((response, request) => void answerAsKeyVault(vault, request, response))).endpoint;
+      : servers.use(await serveHttp((response, request) => void handleAsKeyVault(vault, request, response))).endpoint;
   const { send } = azureWays({});
   const ways: AzureWays = {
     logIn: async () => ({ getToken: async () => ({ token: TOKEN, expiresOnTimestamp: Date.now() + 3_600_000 }) }),

@@ -9,7 +9,7 @@ export const FORBIDDEN: KeyReading = {
   roundTrip: { reason: "denied", retryable: false, message: "cannot encrypt with the key" },
 };
 
-/** A watch that knows this and never asks. */
+/** A watch with a fixed reading, which sends no request. */
 export function fakeKeyWatch(reading: KeyReading, key = "unseal", cluster = "prod"): KeyWatch {
   return {
     cluster,

@@ -1,4 +1,4 @@
-/* NOT RECORDED: the server here answers in the shape of Cloud KMS's REST reference, and has never met the real one. */
+/* NOT RECORDED: the server here responds in the shape of Cloud KMS's REST reference, and has never met the real one. */
 import type { IncomingMessage } from "node:http";
 import { text } from "node:stream/consumers";
 import { afterEach, describe, expect, it } from "@jest/globals";
@@ -11,10 +11,10 @@ const KEY = "projects/acme/locations/europe-west3/keyRings/vault/cryptoKeys/unse
 const TOKEN = "canary-access-token";
 const FLAGS = "--key unseal --keyring vault --location europe-west3 --project acme";
 
-type Answer = readonly [status: number, body: object];
+type FakeResponse = readonly [status: number, body: object];
 
 /** Repeats the token, as a proxy might. */
-const refusal = (code: number, status: string, details: object[] = []): Answer => [
+const refusal = (code: number, status: string, details: object[] = []): FakeResponse => [
   code,
   { error: { code, status, message: `Bearer ${TOKEN}`, details } },
 ];
@@ -24,25 +24,25 @@ const version = (number: number, state: string) => ({
   createTime: "2026-10-01T08:00:00.045123456Z",
   ...(state === "DESTROY_SCHEDULED" && { destroyTime: "2027-01-25T08:00:00Z" }),
 });
-const key = (state: string): Answer => [
+const key = (state: string): FakeResponse => [
   200,
   { name: KEY, purpose: "ENCRYPT_DECRYPT", primary: version(3, state), nextRotationTime: "2026-12-30T08:00:00Z" },
 ];
 
-type Service = { readonly key: Answer; readonly use?: Answer };
+type Service = { readonly key: FakeResponse; readonly use?: FakeResponse };
 
-async function answerTo(request: IncomingMessage, service: Service): Promise<Answer> {
+async function responseTo(request: IncomingMessage, service: Service): Promise<FakeResponse> {
   if (request.headers.authorization !== `Bearer ${TOKEN}`) return refusal(401, "UNAUTHENTICATED");
-  const asked = JSON.parse((await text(request)) || "{}") as Record<string, string>;
+  const payload = JSON.parse((await text(request)) || "{}") as Record<string, string>;
   switch (`${request.method} ${request.url}`) {
     case `GET /v1/${KEY}`:
       return service.key;
     case `GET /v1/${KEY}/cryptoKeyVersions/1`:
       return [200, version(1, "DESTROY_SCHEDULED")];
     case `POST /v1/${KEY}:encrypt`:
-      return service.use ?? [200, { name: `${KEY}/cryptoKeyVersions/3`, ciphertext: `CiQA${asked["plaintext"]}` }];
+      return service.use ?? [200, { name: `${KEY}/cryptoKeyVersions/3`, ciphertext: `CiQA${payload["plaintext"]}` }];
     case `POST /v1/${KEY}:decrypt`:
-      return [200, { plaintext: asked["ciphertext"]?.slice(4), usedPrimary: true }];
+      return [200, { plaintext: payload["ciphertext"]?.slice(4), usedPrimary: true }];
     default:
       return refusal(404, "NOT_FOUND");
   }
@@ -57,7 +57,7 @@ afterEach(async () => {
 async function keyAt(service: Service, more: object = {}, roundTrip = true) {
   const { endpoint } = servers.use(
     await serveHttp((response, request) => {
-      void answerTo(request, service).then(([status, body]) => response.writeHead(status).end(JSON.stringify(body)));
+      void responseTo(request, service).then(([status, body]) => response.writeHead(status).end(JSON.stringify(body)));
     }),
   );
   const gcp = { keyName: KEY, endpoint, accessToken: { env: "TOKEN" }, ...more };
@@ -81,7 +81,7 @@ describe("a key of Google Cloud KMS, as documented", () => {
       await keyAt(SERVICES[situation], situation === "unreachable" ? { endpoint: await closedAddress() } : {}),
   });
 
-  it("has its rotations, and is not used unless the configuration asks", async () => {
+  it("has its rotations, and is not used unless the configuration requests it", async () => {
     expect(await readOnce(await keyAt(SERVICES.forbidden, {}, false))).toMatchObject({
       roundTrip: "not-tried",
       says: "Key unseal (Google Cloud KMS) is enabled; its key material dates from 2026-10-01T08:00:00Z; its next rotation is at 2026-12-30T08:00:00Z.",
@@ -96,7 +96,7 @@ describe("a key of Google Cloud KMS, as documented", () => {
     });
   });
 
-  it.each<[string, Answer, string, string]>([
+  it.each<[string, FakeResponse, string, string]>([
     ["a destroyed version", key("DESTROYED"), "unavailable", "its version 3 is DESTROYED"],
     ["no primary version", [200, { name: KEY, purpose: "MAC" }], "unavailable", "it has no primary version"],
     ["an outage", refusal(503, "UNAVAILABLE"), "unavailable", "the service said 503"],
@@ -107,8 +107,8 @@ describe("a key of Google Cloud KMS, as documented", () => {
       "API is disabled",
     ],
     ["another server's answer", [200, { hello: "world" }], "unknown", "the answer is not one of this service"],
-  ])("says what is meant by %s", async (_, answer, condition, message) => {
-    expect(await readOnce(await keyAt({ key: answer }))).toMatchObject({
+  ])("says what is meant by %s", async (_, response, condition, message) => {
+    expect(await readOnce(await keyAt({ key: response }))).toMatchObject({
       condition,
       says: expect.stringContaining(message),
     });

@@ -1,4 +1,4 @@
-/* NOT RECORDED: this answers in the shape of Key Vault's REST reference, and has never met the real one. */
+/* NOT RECORDED: this responds in the shape of Key Vault's REST reference, and has never met the real one. */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { text } from "node:stream/consumers";
 
@@ -8,24 +8,24 @@ export const VAULT_HOST = "acme.vault.example";
 export const CREATED = Date.UTC(2026, 9, 1);
 export const PURGED = Date.UTC(2027, 2, 1);
 
-export type Answer = readonly [status: number, body: object];
+export type FakeResponse = readonly [status: number, body: object];
 
-/** What the vault answers about the key `unseal`. */
+/** The vault's responses about the key `unseal`. */
 export type KeyVault = {
-  readonly key: Answer;
-  readonly deleted?: Answer;
-  readonly policy?: Answer;
-  readonly use?: Answer;
+  readonly key: FakeResponse;
+  readonly deleted?: FakeResponse;
+  readonly policy?: FakeResponse;
+  readonly use?: FakeResponse;
 };
 
 const KID = `https://${VAULT_HOST}/keys/unseal/${"a".repeat(32)}`;
 
 /** Repeats the token, as a proxy might. */
-export function refusal(status: number, code: string, inner?: string): Answer {
+export function refusal(status: number, code: string, inner?: string): FakeResponse {
   return [status, { error: { code, message: `Bearer ${TOKEN}`, ...(inner && { innererror: { code: inner } }) } }];
 }
 
-export function bundle(attributes: object = {}, more: object = {}): Answer {
+export function bundle(attributes: object = {}, more: object = {}): FakeResponse {
   const key = { kid: KID, kty: "RSA", key_ops: ["wrapKey", "unwrapKey"], n: "AQAB", e: "AQAB" };
   return [200, { key, attributes: { enabled: true, created: CREATED / 1000, ...attributes }, ...more }];
 }
@@ -35,7 +35,7 @@ export const SOFT_DELETED = bundle(
   { recoveryId: `https://${VAULT_HOST}/deletedkeys/unseal`, scheduledPurgeDate: PURGED / 1000 },
 );
 
-export async function answerAsKeyVault(vault: KeyVault, request: IncomingMessage, response: ServerResponse) {
+export async function handleAsKeyVault(vault: KeyVault, request: IncomingMessage, response: ServerResponse) {
   if (request.headers.authorization !== `Bearer ${TOKEN}`) {
     const challenge = `Bearer authorization="https://login.example/${TENANT}", resource="https://vault.example"`;
     response.writeHead(401, { "www-authenticate": challenge }).end();
@@ -44,21 +44,21 @@ export async function answerAsKeyVault(vault: KeyVault, request: IncomingMessage
   const { value = "" } = JSON.parse((await text(request)) || "{}") as { value?: string };
   const path = new URL(request.url ?? "", KID).pathname.replace(/\/+(?:a{32}\/?)?(?=$|wrap|unwrap)/u, "/");
   const notFound = refusal(404, "KeyNotFound");
-  const answers: Readonly<Record<string, Answer | undefined>> = {
+  const responses: Readonly<Record<string, FakeResponse | undefined>> = {
     "GET /keys/unseal/": vault.key,
     "GET /deletedkeys/unseal": vault.deleted ?? notFound,
     "GET /keys/unseal/rotationpolicy": vault.policy,
     "POST /keys/unseal/wrapkey": vault.use ?? [200, { kid: KID, value: `AAAA${value}` }],
     "POST /keys/unseal/unwrapkey": [200, { kid: KID, value: value.slice(4) }],
   };
-  const [status, body] = answers[`${request.method} ${path}`] ?? refusal(400, "BadParameter");
+  const [status, body] = responses[`${request.method} ${path}`] ?? refusal(400, "BadParameter");
   response.writeHead(status, { "content-type": "application/json; charset=utf-8" }).end(JSON.stringify(body));
 }
 
 export const GCP_KEY = "projects/acme/locations/global/keyRings/vault/cryptoKeys/unseal";
 
 /** Both clouds' login services and Cloud KMS; the rest is Key Vault's. */
-export async function answerAsClouds(request: IncomingMessage, response: ServerResponse): Promise<void> {
+export async function handleAsClouds(request: IncomingMessage, response: ServerResponse): Promise<void> {
   const { url = "", headers } = request;
   const say = (status: number, body: object): void =>
     void response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
@@ -72,7 +72,7 @@ export async function answerAsClouds(request: IncomingMessage, response: ServerR
     const endpoints = { token_endpoint: `${entra}/token`, authorization_endpoint: `${entra}/authorize` };
     return say(200, { ...endpoints, issuer: `${entra}/v2.0`, jwks_uri: `${entra}/keys` });
   }
-  if (!url.startsWith(`/${TENANT}/token`)) return await answerAsKeyVault({ key: bundle() }, request, response);
+  if (!url.startsWith(`/${TENANT}/token`)) return await handleAsKeyVault({ key: bundle() }, request, response);
   const form = new URLSearchParams(await text(request));
   if (form.get("client_secret") === "canary-right" && form.get("scope")?.includes("https://vault.example/.default"))
     return say(200, token);

@@ -10,7 +10,7 @@ import { startNode } from "../app/child.ts";
 import { describeWith } from "../support/real.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { startTunnelProxy } from "../support/tunnel-proxy.ts";
-import { answerAsClouds, GCP_KEY, TENANT, VAULT_HOST } from "./key-vault.ts";
+import { handleAsClouds, GCP_KEY, TENANT, VAULT_HOST } from "./key-vault.ts";
 
 /* Node reads its authorities at the start, and the SDKs read the environment. The process can reach loopback only. */
 const PROGRAM = `
@@ -24,7 +24,7 @@ const PROGRAM = `
   const { createKeyServices } = await import("./src/app/kms-keys.ts");
   const { Cluster } = await import("./src/config/sections/cluster.ts");
   const cluster = Cluster.parse(JSON.parse(process.env.CLUSTER));
-  for (const { says } of await createKeyServices({ clusters: [cluster] }, process).ask(cluster.name, new AbortController())) console.log(says);
+  for (const { says } of await createKeyServices({ clusters: [cluster] }, process).request(cluster.name, new AbortController())) console.log(says);
 `;
 
 describeWith(["openssl"], "the logins to Google's and Azure's key services, on stand-ins", () => {
@@ -33,7 +33,7 @@ describeWith(["openssl"], "the logins to Google's and Azure's key services, on s
     const { caFile, issue } = await createCertificateAuthority(directory.path, "clouds");
     const { certFile, keyFile } = await issue(VAULT_HOST);
     const tls = { cert: await readFile(certFile), key: await readFile(keyFile) };
-    await using server = createServer(tls, (request, response) => void answerAsClouds(request, response));
+    await using server = createServer(tls, (request, response) => void handleAsClouds(request, response));
     await once(server.listen(0, "127.0.0.1"), "listening");
     await using proxy = await startTunnelProxy();
     const { port } = server.address() as AddressInfo;

@@ -91,7 +91,7 @@ describeWith(["softhsm", "pkcs11-tool"], "a key in SoftHSM", () => {
     const file = join(directory.path, "pid");
     const program = await script("hangs", `trap '' TERM; echo $$ >${file}; exec /bin/sleep 600`);
     const ends = new AbortController();
-    const asked = open({ program }).describe(ends.signal);
+    const pending = open({ program }).describe(ends.signal);
     const pid = await waitFor(
       "its start",
       async () => Number(await readFile(file, "utf8").catch(() => "")) || undefined,
@@ -99,7 +99,7 @@ describeWith(["softhsm", "pkcs11-tool"], "a key in SoftHSM", () => {
 
     ends.abort();
 
-    await expect(asked).rejects.toMatchObject({ reason: "timeout" });
+    await expect(pending).rejects.toMatchObject({ reason: "timeout" });
     await waitFor("its end", async () => !isRunning(pid) || undefined);
   });
 });

@@ -9,14 +9,14 @@ const ENABLED: KeyDescription = { state: "enabled", deletionAt: undefined };
 const AWAY = new FailureError({ reason: "unreachable", retryable: true, message: "cannot read the key" });
 const HOUR_MS = 3_600_000;
 
-/** Starts an hourly watch of a key that answers so, in turn; after the last answer it hangs. */
-async function watching(...answers: (KeyDescription | FailureError)[]) {
+/** Starts an hourly watch of a key that gives these responses in order, and then hangs. */
+async function watching(...responses: (KeyDescription | FailureError)[]) {
   const { timers, advance } = createManualTime();
   const signals: AbortSignal[] = [];
   const describeKey = async (signal: AbortSignal): Promise<KeyDescription> => {
-    const answer = answers[signals.push(signal) - 1];
-    if (answer instanceof FailureError) throw answer;
-    return answer ?? (await Promise.withResolvers<never>().promise);
+    const response = responses[signals.push(signal) - 1];
+    if (response instanceof FailureError) throw response;
+    return response ?? (await Promise.withResolvers<never>().promise);
   };
   const log: string[] = [];
   const write = (message: string): void => void log.push(message);
@@ -29,7 +29,7 @@ async function watching(...answers: (KeyDescription | FailureError)[]) {
 }
 
 describe("the watch of a key", () => {
-  it("asks once in each refresh, however often it is started or read", async () => {
+  it("calls the KMS once in each refresh, however often it is started or read", async () => {
     const { watch, advance, signals } = await watching(ENABLED, ENABLED);
     watch.start();
 

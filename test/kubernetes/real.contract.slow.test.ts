@@ -20,7 +20,7 @@ describeWith(["kube-apiserver", "etcd", "openbao", "openssl"], "a StatefulSet on
   });
   afterAll(async () => await world[Symbol.asyncDispose]());
 
-  it("refuses every change of an object that has changed since, and answers every read", async () => {
+  it("refuses every change of an object that has changed since, and responds to every read", async () => {
     const { reads, changes } = await everyRequest(world.workload);
     expect(await failuresOf(reads)).toEqual([]);
     const refusals = await failuresOf(changes);

@@ -2,25 +2,25 @@ import { describe, expect, it } from "@jest/globals";
 import { cachedRead, onceItWorks, setNewest } from "../../src/lib/cache.ts";
 
 describe("onceItWorks", () => {
-  it("asks once, also for many at once, and keeps the answer", async () => {
-    let asked = 0;
-    const ask = onceItWorks(async () => await Promise.resolve((asked += 1)));
-    expect(await Promise.all([ask(), ask(), ask()])).toEqual([1, 1, 1]);
-    expect(await ask()).toBe(1);
+  it("reads once, also for concurrent callers, and caches the result", async () => {
+    let calls = 0;
+    const read = onceItWorks(async () => await Promise.resolve((calls += 1)));
+    expect(await Promise.all([read(), read(), read()])).toEqual([1, 1, 1]);
+    expect(await read()).toBe(1);
   });
 
-  it("asks again after a failure, and tells it to everybody who waited", async () => {
-    let asked = 0;
-    const ask = onceItWorks(async () => {
-      asked += 1;
-      if (asked === 1) throw new Error("not yet");
-      return await Promise.resolve(asked);
+  it("reads again after a failure, and rejects every waiting caller", async () => {
+    let calls = 0;
+    const read = onceItWorks(async () => {
+      calls += 1;
+      if (calls === 1) throw new Error("not yet");
+      return await Promise.resolve(calls);
     });
-    const both = await Promise.allSettled([ask(), ask()]);
+    const both = await Promise.allSettled([read(), read()]);
     expect(both.map(({ status }) => status)).toEqual(["rejected", "rejected"]);
-    expect(asked).toBe(1);
-    expect(await ask()).toBe(2);
-    expect(await ask()).toBe(2);
+    expect(calls).toBe(1);
+    expect(await read()).toBe(2);
+    expect(await read()).toBe(2);
   });
 });
 
@@ -28,11 +28,11 @@ describe("cachedRead", () => {
   it("reads again when the time is over, and when the clock was set back", async () => {
     let [now, reads] = [1000, 0];
     const read = cachedRead(async () => (reads += 1), { clock: { now: () => now }, forMs: 50 });
-    const answers = [];
+    const results = [];
 
-    for (now of [1000, 1049, 1050, 1049]) answers.push(await read());
+    for (now of [1000, 1049, 1050, 1049]) results.push(await read());
 
-    expect(answers).toEqual([1, 1, 2, 3]);
+    expect(results).toEqual([1, 1, 2, 3]);
   });
 
   it.each([

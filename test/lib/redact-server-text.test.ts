@@ -4,7 +4,7 @@ import { groupLog } from "../../src/actions/shared/clients/log-groups.ts";
 import { describeErrors } from "../../src/actions/shared/irrevocable.ts";
 import { redactLines } from "../../src/actions/shared/kubernetes/foreign-text.ts";
 import { redactServerMessage, redactServerText } from "../../src/lib/redact-server-text.ts";
-import { errorText } from "../../src/vault/answer-failure.ts";
+import { errorText } from "../../src/vault/response-failure.ts";
 import { snapshotAutoStatus } from "../../src/vault/endpoints/raft.ts";
 
 type Form = (text: string) => string;
@@ -85,7 +85,7 @@ describe("the redaction of a server's text", () => {
           describeErrors([error]),
           redactLines([error]),
           groupLog(JSON.stringify({ "@level": "error", "@message": "failed", error }), undefined),
-          snapshotAutoStatus("hourly").answer.parse({ data: { last_snapshot_error: error } }),
+          snapshotAutoStatus("hourly").response.parse({ data: { last_snapshot_error: error } }),
         ];
 
         expect(JSON.stringify(shown)).not.toContain("Zq");

@@ -11,7 +11,7 @@ const rules = fc.array(
 );
 
 describe("mergePolicy", () => {
-  it("joins what several ask for one path, in Vault's order, with the paths sorted", () => {
+  it("joins several rules for one path, in Vault's order, with the paths sorted", () => {
     const merged = mergePolicy([
       { path: "sys/step-down", capabilities: ["sudo", "update"] },
       { path: "sys/audit", capabilities: ["read"] },
@@ -24,17 +24,17 @@ describe("mergePolicy", () => {
     ]);
   });
 
-  it("grants exactly what was asked for, once a path, in whatever order it was asked", () => {
+  it("grants exactly what was requested, once a path, in whatever order it was requested", () => {
     const grants = (list: ReturnType<typeof mergePolicy>) =>
       list.flatMap(({ path, capabilities: held }) => held.map((capability) => `${path} ${capability}`));
 
     fc.assert(
-      fc.property(rules, (asked) => {
-        const merged = mergePolicy(asked);
+      fc.property(rules, (requested) => {
+        const merged = mergePolicy(requested);
 
-        expect(new Set(grants(merged))).toEqual(new Set(grants(asked)));
+        expect(new Set(grants(merged))).toEqual(new Set(grants(requested)));
         expect(new Set(merged.map(({ path }) => path)).size).toBe(merged.length);
-        expect(mergePolicy([...asked].reverse())).toEqual(merged);
+        expect(mergePolicy([...requested].reverse())).toEqual(merged);
         expect(mergePolicy(merged)).toEqual(merged);
       }),
     );

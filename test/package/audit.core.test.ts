@@ -8,13 +8,13 @@ import { serveHttp } from "../backup/fault-server.ts";
 
 /** Audits against a registry of the test, which has an advisory for one package. */
 async function audit(advised: string) {
-  let asked: readonly string[] = [];
+  let requested: readonly string[] = [];
   await using registry = await serveHttp((response, request) => {
     void buffer(request).then((body) => {
       if (request.url?.endsWith("/advisories/bulk") !== true) return response.writeHead(404).end("{}");
-      asked = Object.keys(JSON.parse(gunzipSync(body).toString()));
+      requested = Object.keys(JSON.parse(gunzipSync(body).toString()));
       const advisory = { id: 1, title: "planted", severity: "high", vulnerable_versions: "*", url: "" };
-      return response.end(JSON.stringify(asked.includes(advised) ? { [advised]: [advisory] } : {}));
+      return response.end(JSON.stringify(requested.includes(advised) ? { [advised]: [advisory] } : {}));
     });
   });
   const env = { ...process.env, npm_config_registry: registry.endpoint, npm_config_noproxy: "127.0.0.1" };
@@ -22,14 +22,16 @@ async function audit(advised: string) {
     cwd: packageRoot,
     env,
   }).catch((error) => error);
-  return { code, stdout, asked };
+  return { code, stdout, asked: requested };
 }
 
 describe("the audit of a release", () => {
-  it("asks about installed and bundled packages, and passes whatever is known of a tool", async () => {
-    const { code, asked } = await audit("jest");
+  it("audits installed and bundled packages, and passes whatever is known of a tool", async () => {
+    const { code, asked: requested } = await audit("jest");
 
-    expect(asked).toEqual(expect.arrayContaining(["express", "@kubernetes/client-node", "@azure/msal-node", "zod"]));
+    expect(requested).toEqual(
+      expect.arrayContaining(["express", "@kubernetes/client-node", "@azure/msal-node", "zod"]),
+    );
     expect(code).toBe(0);
   });
 

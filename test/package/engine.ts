@@ -23,14 +23,14 @@ const CONFINED = [
   "--network=none",
 ];
 
-/** The first engine that answers. A client without an engine does not count. */
+/** The first engine that responds. A client without an engine does not count. */
 export async function findEngine(): Promise<string | undefined> {
   for (const engine of ["docker", "podman"]) {
-    const answers = await run(engine, ["info"], { timeout: 10_000 }).then(
+    const responds = await run(engine, ["info"], { timeout: 10_000 }).then(
       () => true,
       () => false,
     );
-    if (answers) return engine;
+    if (responds) return engine;
   }
   return undefined;
 }

@@ -16,12 +16,12 @@ describe("where the program's own files lie", () => {
     expect(guesses.map(({ path }) => path)).toEqual(["src/lib/package/files.ts"]);
   });
 
-  it("is right for every file that the program asks for", async () => {
-    const asked = sources.flatMap(({ text }) =>
+  it("is right for every file that the program requests", async () => {
+    const requested = sources.flatMap(({ text }) =>
       [...text.matchAll(/programFile\(["`](?<path>[^"$`]+)/gu)].map(({ groups }) => groups?.["path"] ?? ""),
     );
-    expect(asked).toContain("slack/draw/chart/draw-process.ts");
-    for (const path of asked) await stat(programFile(path));
+    expect(requested).toContain("slack/draw/chart/draw-process.ts");
+    for (const path of requested) await stat(programFile(path));
     await stat(dependencyFile("dejavu-fonts-ttf/ttf/DejaVuSans.ttf"));
   });
 });

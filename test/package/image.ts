@@ -6,7 +6,7 @@ import { parseDockerfile, type Instruction } from "./read-dockerfile.ts";
 
 const run = promisify(execFile);
 
-/** What the image's server is asked in turn: in the clear, then with TLS, client certificates and a password. */
+/** The image's server is tested in two ways: in the clear, then with TLS, client certificates and a password. */
 const CONFIG = `
 listen: 0.0.0.0:9411
 clusters:

@@ -72,7 +72,7 @@ async function freePort(): Promise<number> {
   return port;
 }
 
-/** Serves a cluster of which no node answers, is scraped, and ends in order. */
+/** Serves a cluster of which no node responds, is scraped, and exits cleanly. */
 async function serve({ folder, node }: Installed): Promise<void> {
   const port = await freePort();
   const config = {
@@ -103,8 +103,8 @@ async function serve({ folder, node }: Installed): Promise<void> {
 
 async function untilScraped(url: string, isAlive: () => boolean): Promise<string> {
   for (let tries = 0; tries < 600 && isAlive(); tries++) {
-    const answer = await fetch(url).catch(() => undefined);
-    if (answer?.status === 200) return await answer.text();
+    const response = await fetch(url).catch(() => undefined);
+    if (response?.status === 200) return await response.text();
     await pause(100);
   }
   throw new Error(`nothing answers at ${url}`);

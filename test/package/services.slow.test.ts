@@ -17,7 +17,7 @@ import { waitFor } from "../../src/demo/wait-for.ts";
 import { packageRoot } from "../../src/lib/package/files.ts";
 import { serveProcess } from "../acceptance/served-process.ts";
 import { makeSnapshot } from "../backup/make-snapshot.ts";
-import { answerAsClouds, GCP_KEY, TENANT, VAULT_HOST } from "../kms/key-vault.ts";
+import { handleAsClouds, GCP_KEY, TENANT, VAULT_HOST } from "../kms/key-vault.ts";
 import { createMotoKey, REGION } from "../kms/moto-key.ts";
 import { AZURITE_ACCOUNT, AZURITE_KEY, startAzurite } from "../support/azurite.ts";
 import { startFakeGcs } from "../support/fake-gcs.ts";
@@ -84,7 +84,7 @@ async function startKeyServices(stack, directory) {
   const { caFile, issue } = await createCertificateAuthority(directory, "clouds");
   const { certFile, keyFile } = await issue(VAULT_HOST);
   const tls = { cert: await readFile(certFile), key: await readFile(keyFile) };
-  const server = stack.use(createServer(tls, (request, response) => void answerAsClouds(request, response)));
+  const server = stack.use(createServer(tls, (request, response) => void handleAsClouds(request, response)));
   await once(server.listen(0, "127.0.0.1"), "listening");
   const proxy = stack.use(await startTunnelProxy());
   const { port } = server.address();

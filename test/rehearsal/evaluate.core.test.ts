@@ -8,7 +8,7 @@ import type { RunEvent } from "../../src/runs/engine/events.ts";
 import { leaderStepDown } from "../../src/vault/endpoints/health.ts";
 import { handedOver } from "./hand-over.ts";
 
-const answered = { kind: "call", number: 1, fate: "answered" } as const;
+const responseLost = { kind: "call", number: 1, fate: "answered" } as const;
 
 /** The action with a probe that lies as soon as half a minute has passed: what took effect is called not done. */
 async function withForgetfulProbe(): Promise<Rehearsed> {
@@ -36,12 +36,12 @@ async function whole(): Promise<Performance> {
 
 describe("evaluateCrash", () => {
   it("finds nothing where the crash made no difference", async () => {
-    expect(evaluateCrash(await play(await handedOver(), answered), await whole())).toEqual([]);
+    expect(evaluateCrash(await play(await handedOver(), responseLost), await whole())).toEqual([]);
   });
 
   it("finds a call that was made twice because its probe did not see what the first had done", async () => {
     const rehearsed = await withForgetfulProbe();
-    const played = await play(rehearsed, answered);
+    const played = await play(rehearsed, responseLost);
     const differences = evaluateCrash(played, await play(rehearsed));
     expect(differences).toContainEqual({
       what: "repeated calls",
@@ -64,12 +64,12 @@ describe("evaluateCrash", () => {
   ];
 
   it.each(flaws)("finds $name", async ({ flaw, what }) => {
-    const played = await play(await handedOver(), answered);
+    const played = await play(await handedOver(), responseLost);
     expect(evaluateCrash({ ...played, ...flaw }, await whole()).map((difference) => difference.what)).toContain(what);
   });
 
   it("accepts a run that reports an unknown outcome", async () => {
-    const played = await play(await handedOver(), answered);
+    const played = await play(await handedOver(), responseLost);
     expect(evaluateCrash({ ...played, leftToPeople: true, events: [] }, await whole())).toEqual([]);
   });
 });

@@ -10,11 +10,11 @@ export const root = process.cwd();
 export type PlantedTree = AsyncDisposable & {
   readonly path: string;
   /** Runs a tool of node_modules (for instance `.bin/oxlint`) in the tree with this very Node; a tool that finds faults exits with 1. */
-  readonly run: (tool: string, args: readonly string[]) => Promise<ToolAnswer>;
+  readonly run: (tool: string, args: readonly string[]) => Promise<ToolResult>;
 };
 
 /** What a tool said. */
-export type ToolAnswer = { readonly exitCode: number; readonly stdout: string; readonly stderr: string };
+export type ToolResult = { readonly exitCode: number; readonly stdout: string; readonly stderr: string };
 
 const SET_UP = ["package.json", "tsconfig.json", ".dependency-cruiser.js", ".oxlintrc.json"];
 
@@ -35,7 +35,7 @@ export async function plantTree(files: Readonly<Record<string, string>>): Promis
 }
 
 /** Runs a tool of node_modules in a folder. */
-export async function runTool(cwd: string, tool: string, args: readonly string[]): Promise<ToolAnswer> {
+export async function runTool(cwd: string, tool: string, args: readonly string[]): Promise<ToolResult> {
   return await new Promise((resolve) => {
     const command = [join(root, "node_modules", tool), ...args];
     execFile(process.execPath, command, { cwd, maxBuffer: 64 * 1024 * 1024 }, (error, stdout, stderr) => {

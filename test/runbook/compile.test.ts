@@ -57,7 +57,7 @@ describe("compileRunbook", () => {
     expect(progress && writeText(progress, { ...values, result: seal })).toBe("1 of 3 key shares");
   });
 
-  it("lets a condition ask whether a step was skipped", () => {
+  it("lets a condition test whether a step was skipped", () => {
     const { when } = step("check", "peers");
     expect(when && evaluateCondition(when, values)).toBe(true);
     expect(when && evaluateCondition(when, { ...values, steps: {} })).toBe(false);

@@ -38,7 +38,7 @@ describe("a list of sentences", () => {
     expect(write(state)).toBe("I looked. (unknown) (unknown)");
   });
 
-  it("says in a dry run when the answer will be known", () => {
+  it("says in a dry run when the result will be known", () => {
     const later = { $known: "known after the call", $mayBeSkipped: false };
     expect(write(state.slice(0, 4), later)).toBe("I looked. (known after the call)");
   });

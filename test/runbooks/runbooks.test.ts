@@ -88,7 +88,7 @@ function policyNeeded(runbook: Runbook): ReturnType<typeof policyFor> {
 describe("the runbooks", () => {
   const runbook = (id: string): Runbook => readShipped(id).runbook;
 
-  it("answer to every alert that they are there for, each alert in one runbook", () => {
+  it("handle every alert that they are there for, each alert in one runbook", () => {
     const alerts = files.flatMap(({ text }) => bookOf(text).alerts);
     expect(alerts.sort()).toEqual([
       "SealwatchCollectorFailing",
@@ -188,7 +188,7 @@ describe("the runbooks", () => {
     const before = steps.slice(0, stepIndex(steps, "end") + 1);
     // These two are there only when the metric could be read.
     const needed = before.filter(({ id, onFailure }) => onFailure !== "continue" && id !== "heals" && id !== "agrees");
-    // The eviction asks raft only about a node that does not answer, and people can skip it.
+    // The eviction queries raft only about a node that does not respond, and people can skip it.
     const withoutEviction = needed
       .flatMap((step) => ("forEach" in step ? step.steps : [step]))
       .filter(({ id }) => id !== "evict");
@@ -199,13 +199,13 @@ describe("the runbooks", () => {
     expect(policyNeeded(runbook("certificate-expiry"))).toEqual([]);
   });
 
-  it("need no token in lost-peer to learn that nobody leads or that the node answers", () => {
+  it("need no token in lost-peer to learn that there is no leader or that the node responds", () => {
     const { steps, ...rest } = runbook("lost-peer");
     const before = steps.slice(0, stepIndex(steps, "silent") + 1);
     expect(policyNeeded({ ...rest, steps: before })).toEqual([]);
   });
 
-  it("need no token in no-leader until somebody leads, but for reading members and machines where they answer", () => {
+  it("need no token in no-leader until there is a leader, except for reading members and machines where they respond", () => {
     const { steps, ...rest } = runbook("no-leader");
     const before = steps.slice(0, stepIndex(steps, "step_down"));
     expect(policyNeeded({ ...rest, steps: before }).map(({ path }) => path)).toEqual([

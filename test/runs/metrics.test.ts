@@ -138,26 +138,26 @@ describe("the metrics of runs", () => {
 
   it("look drills up once in five minutes, however often they are scraped", async () => {
     const store = await keep();
-    const asked: (string | undefined)[] = [];
+    const queried: (string | undefined)[] = [];
     let now = NIGHT;
     const one = metrics({ clock: { now: () => now } });
     const source: RunSource = {
       locks: store.locks,
       runs: {
         list: async (filter) => {
-          asked.push(filter.runbook);
+          queried.push(filter.runbook);
           return await store.runs.list(filter);
         },
       },
     };
-    const drillsAsked = (): number => asked.filter((runbook) => runbook === "lost-peer").length;
+    const drillQueries = (): number => queried.filter((runbook) => runbook === "lost-peer").length;
     await page(one, source);
     now += 299_000;
     await page(one, source);
-    expect(drillsAsked()).toBe(1);
+    expect(drillQueries()).toBe(1);
     now += 1000;
     await page(one, source);
-    expect(drillsAsked()).toBe(2);
+    expect(drillQueries()).toBe(2);
   });
 
   it("measure steps by kind and gates by danger and outcome, and count how runs end", async () => {

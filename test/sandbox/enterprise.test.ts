@@ -14,10 +14,10 @@ describe("a simulated Vault whose version ends in +ent", () => {
       await (await fetch(`${cluster.nodes[0]?.address}/v1/${path}`, { headers })).json();
 
     expect(await read("sys/health")).toMatchObject({ enterprise: true });
-    expect(licenseStatus.answer.parse(await read(licenseStatus.path))).toMatchObject({
+    expect(licenseStatus.response.parse(await read(licenseStatus.path))).toMatchObject({
       expiresAtSeconds: 365 * 86_400,
     });
-    expect(replicationStatus.answer.parse(await read(replicationStatus.path))).toMatchObject({
+    expect(replicationStatus.response.parse(await read(replicationStatus.path))).toMatchObject({
       dr: { mode: "disabled" },
       performance: { mode: "disabled" },
     });

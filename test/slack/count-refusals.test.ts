@@ -1,23 +1,23 @@
 import { describe, expect, it } from "@jest/globals";
 import { REFUSALS } from "../../src/runs/engine/commands.ts";
-import type { RunAnswer } from "../../src/runs/runner/ports.ts";
+import type { RunResponse } from "../../src/runs/runner/ports.ts";
 import type { SlackRefusal } from "../../src/slack/observer.ts";
 import { countRefusals } from "../../src/slack/start-bot.ts";
 import { memoryRuns } from "./memory.ts";
 import { recordingObserver } from "./transport/serve.ts";
 
-type Code = Extract<RunAnswer, { ok: false }>["code"];
+type Code = Extract<RunResponse, { ok: false }>["code"];
 
 const BY = { id: "alice", name: "alice", role: "responder", groups: [] } as const;
 
-async function countedFor(answer: RunAnswer): Promise<readonly SlackRefusal[]> {
+async function countedFor(result: RunResponse): Promise<readonly SlackRefusal[]> {
   const runs = memoryRuns();
-  runs.answer = () => answer;
-  runs.answerStart = () => answer;
+  runs.answer = () => result;
+  runs.answerStart = () => result;
   const observer = recordingObserver();
   const counted = countRefusals(runs, observer);
-  expect(await counted.ask({ type: "note", runId: "R1", by: BY, text: "x" })).toEqual(answer);
-  expect(await counted.start({ runbook: "x", inputs: {}, by: BY, origin: { surface: "slack" } })).toEqual(answer);
+  expect(await counted.request({ type: "note", runId: "R1", by: BY, text: "x" })).toEqual(result);
+  expect(await counted.start({ runbook: "x", inputs: {}, by: BY, origin: { surface: "slack" } })).toEqual(result);
   return observer.refusals;
 }
 

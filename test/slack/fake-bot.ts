@@ -7,7 +7,7 @@ import { Runbook } from "../../src/runbook/schema.ts";
 import { createMemoryStore } from "../../src/runs/store/sqlite/open.ts";
 import type { Click } from "../../src/slack/actions/button.ts";
 import type { Bot } from "../../src/slack/bot.ts";
-import { answerSlash } from "../../src/slack/commands/registry.ts";
+import { handleSlashCommand } from "../../src/slack/commands/registry.ts";
 import type { Content } from "../../src/slack/draw/content.ts";
 import { fitView } from "../../src/slack/draw/limits.ts";
 import { clean } from "../../src/slack/draw/mrkdwn.ts";
@@ -29,7 +29,7 @@ export type FakeBot = Bot & {
   /** Every view that was opened or changed, as Slack got it. */
   readonly views: types.ModalView[];
   readonly refusals: SlackRefusal[];
-  /** The calls to Slack, the stores and the directory: `open`, `update`, `read`, `ask`, `start`, `identify`. */
+  /** The calls to Slack, the stores and the directory: `open`, `update`, `read`, `request`, `start`, `identify`. */
   readonly order: string[];
   readonly privateMessages: PrivateMessage[];
   readonly logs: string[];
@@ -81,7 +81,7 @@ function insightOf(clusters: readonly VaultCluster[]): Insight {
   };
 }
 
-const unasked = (): never => {
+const unexpectedCall = (): never => {
   throw new Error("the test's bot was asked to do something that it does not know");
 };
 
@@ -100,17 +100,17 @@ function fakeSlack(order: string[]) {
     if (call === "update") updated = view;
   };
   const outgoing: Outgoing = {
-    post: unasked,
+    post: unexpectedCall,
     direct: async (to, content) => void privateMessages.push({ how: "direct", to, where: to, content }),
-    update: unasked,
+    update: unexpectedCall,
     whisper: async ({ channel, threadTs = "" }, to, content) =>
       void privateMessages.push({ how: "whisper", to, where: `${channel}/${threadTs}`, content }),
-    respond: unasked,
-    publishHome: unasked,
-    upload: unasked,
-    findKeys: unasked,
-    whoAmI: unasked,
-    viewErrors: unasked,
+    respond: unexpectedCall,
+    publishHome: unexpectedCall,
+    upload: unexpectedCall,
+    findKeys: unexpectedCall,
+    whoAmI: unexpectedCall,
+    viewErrors: unexpectedCall,
     deleteAsUser: undefined,
     permalink: async (channel, ts) =>
       await Promise.resolve(`https://stand-in.slack.com/archives/${channel}/p${ts.replace(".", "")}`),
@@ -156,7 +156,7 @@ export function fakeBot(change: Overrides = {}, role?: Role): FakeBot {
   return {
     runs: Object.assign(runs, {
       get: recorded("read", runs.get),
-      ask: recorded("ask", runs.ask),
+      request: recorded("request", runs.request),
       start: recorded("start", runs.start),
     }),
     alerts: Object.assign(alerts, { list: recorded("read", alerts.list) }),
@@ -197,9 +197,12 @@ export function clickOf(slackId: string, value: string, role?: Role): Click {
   return { identify: async () => actor, slackId, value, triggerId: "1.2.3", place };
 }
 
-/** Types `/vault <text>` and gives all that the person reads, after checking that Slack would take it; "" when a form is the answer. */
+/**
+ * Types `/vault <text>` and returns all that the person reads, after checking that Slack would accept it; "" when a
+ * form opens instead.
+ */
 export async function type(bot: Bot, text: string, user = "U0ALICE"): Promise<string> {
-  const content = await answerSlash(bot, text, {
+  const content = await handleSlashCommand(bot, text, {
     slackId: user,
     triggerId: "T1",
     identify: async () => await bot.identify(user),

@@ -63,8 +63,8 @@ export async function startGuardedRun(service: RunningService): Promise<string> 
   await service.begin();
   const by = { id: "alice", name: "alice", role: "approver", groups: [] } as const;
   const origin = { surface: "slack" } as const;
-  const answer = await service.start({ runbook: runbook.id, inputs: { cluster: "prod" }, by, origin });
-  if (!answer.ok) throw new Error(answer.why);
+  const result = await service.start({ runbook: runbook.id, inputs: { cluster: "prod" }, by, origin });
+  if (!result.ok) throw new Error(result.why);
   await settled();
   const run = (await service.get(RUN))?.run;
   if (run?.status !== "open" || run.phase.name !== "gate") throw new Error("the run does not wait at a gate");

@@ -8,7 +8,7 @@ import type {
   LoadedRun,
   MessageStore,
   Outbox,
-  RunAnswer,
+  RunResponse,
   RunRequest,
   RunService,
   SentMessage,
@@ -20,14 +20,14 @@ import { alertGroupId, alertSubject, runSubject } from "../../src/runs/store/row
 /** A chain head: 64 hex characters, as a key share has; it must not be redacted away whole. */
 const HEAD = "5f".repeat(32);
 
-/** RunService over plain events: tests append what happened and script what the engine answers. */
+/** RunService over plain events: tests append what happened and script the engine's results. */
 export type MemoryRuns = RunService & {
   readonly append: (runId: string, ...events: readonly RunEvent[]) => void;
   readonly asked: RunRequest[];
   readonly started: StartRequest[];
-  /** Answers requests; default: refuses, so that nothing passes unnoticed. */
-  answer: (request: RunRequest) => Promise<RunAnswer> | RunAnswer;
-  answerStart: (request: StartRequest) => Promise<RunAnswer> | RunAnswer;
+  /** Handles requests; default: refuses, so that nothing passes unnoticed. */
+  answer: (request: RunRequest) => Promise<RunResponse> | RunResponse;
+  answerStart: (request: StartRequest) => Promise<RunResponse> | RunResponse;
 };
 
 /** The outbox to notify of a change, and the clock to use. */
@@ -71,7 +71,7 @@ export function memoryRuns(noting?: Noting): MemoryRuns {
       runs.started.push(request);
       return await runs.answerStart(request);
     },
-    ask: async (request) => {
+    request: async (request) => {
       runs.asked.push(request);
       return await runs.answer(request);
     },

@@ -85,7 +85,7 @@ describe("the metrics of slack", () => {
     expect(await page(one)).toContain("sealwatch_slack_reconnects_total 1");
   });
 
-  it("say that slack gives no answers, and which replica does not send", async () => {
+  it("say that slack does not respond, and which replica does not send", async () => {
     const status = async () => await Promise.resolve({ depth: 3, oldestAt: NOW, awaySince: NOW, isSender: false });
     expect(await page(metrics(), bot({ state: () => "connecting", status }))).toEqual(
       expect.arrayContaining(["sealwatch_slack_connected 0", "sealwatch_slack_sender 0", "sealwatch_slack_away 1"]),

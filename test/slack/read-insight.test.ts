@@ -295,7 +295,7 @@ describe("insight into verification and restore drills", () => {
     lastPassedAt: NOW - hours * HOUR,
   });
 
-  it("gives no writes at risk for a cluster that does not answer, and no drill without the store", async () => {
+  it("gives no writes at risk for a cluster that does not respond, and no drill without the store", async () => {
     expect(await factsOf(NOW, { lastDrill: undefined })).toMatchObject({
       why: undefined,
       verified: "verified, raft index 90 (the cluster's is not known), needs the awskms seal (key key-1)",

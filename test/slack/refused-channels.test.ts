@@ -46,7 +46,7 @@ describe("a channel that Slack refuses", () => {
     { error: "restricted_action", kind: "channel" },
     { error: "token_revoked", kind: "token" },
     { error: "missing_scope", kind: "token" },
-  ])("is stored for every replica when Slack answers $error", async ({ error, kind }) => {
+  ])("is stored for every replica when Slack returns $error", async ({ error, kind }) => {
     await using press = await openPress();
     press.slack.failNext("chat.postMessage", { error });
     await press.alert(alertGroup());

@@ -39,7 +39,7 @@ describe("the connection to slack", () => {
     await world.slack.waitForEphemeral("U0BOB", ({ text }) => text === "heard");
   });
 
-  it("is tried again after attempts that slack never answers, however many", async () => {
+  it("is tried again after attempts that slack never responds to, however many", async () => {
     await using world = await openWorld({ connectMs: 200 });
     world.slack.mute();
     world.slack.dropAll();

@@ -100,7 +100,7 @@ describe("the form that an alert's button opened", () => {
       expect(await world.slack.as(user).submit(VIEWS.startRun, filled)).toEqual({ outcome: "closed" });
     await world.bot.idle();
     expect(world.runs.started).toHaveLength(1);
-    const answer = await world.slack.waitForEphemeral("U0BOB", () => true);
-    expect(answer.text).toContain("This run is already open: started by alice");
+    const reply = await world.slack.waitForEphemeral("U0BOB", () => true);
+    expect(reply.text).toContain("This run is already open: started by alice");
   });
 });

@@ -4,21 +4,21 @@ import { createTokenCheck, type TokenCheck } from "../../src/slack/token-check.t
 import type { Identity } from "../../src/slack/outgoing.ts";
 import { until } from "./until.ts";
 
-type Answer = () => Promise<Identity>;
+type ScriptedResponse = () => Promise<Identity>;
 
 const US: Identity = { userId: "U0SEALWATCH", teamId: "T1", enterpriseId: undefined, botId: "B1" };
-const unclear: Answer = async () => await Promise.reject(new Error("no answer in 10 s"));
-const refused: Answer = async () =>
+const unclear: ScriptedResponse = async () => await Promise.reject(new Error("no answer in 10 s"));
+const refused: ScriptedResponse = async () =>
   await Promise.reject(new webApi.WebAPIPlatformError({ ok: false, error: "invalid_auth" }));
-const proven: Answer = async () => await Promise.resolve(US);
+const proven: ScriptedResponse = async () => await Promise.resolve(US);
 
-type Checked = TokenCheck & { readonly logs: string[]; readonly waits: number[]; readonly left: Answer[] };
+type Checked = TokenCheck & { readonly logs: string[]; readonly waits: number[]; readonly left: ScriptedResponse[] };
 
-/** A check over scripted answers; without more of them Slack gives no clear answer. */
-function checkOver(answers: readonly Answer[]): Checked {
+/** A check with scripted responses; when they run out, Slack gives no clear response. */
+function checkOver(responses: readonly ScriptedResponse[]): Checked {
   const logs: string[] = [];
   const waits: number[] = [];
-  const left = [...answers];
+  const left = [...responses];
   const log = (message: string): void => void logs.push(message);
   const made = createTokenCheck({
     outgoing: { whoAmI: async () => await (left.shift() ?? unclear)() },
@@ -33,7 +33,7 @@ function checkOver(answers: readonly Answer[]): Checked {
 }
 
 describe("proving the bot token", () => {
-  it("asks again, with growing pauses, until slack gives a clear answer, and one at a time", async () => {
+  it("retries, with growing pauses, until slack gives a clear response, and one at a time", async () => {
     const { check, logs, waits, left } = checkOver([unclear, unclear, unclear, proven, proven]);
     check();
     check();
@@ -43,7 +43,7 @@ describe("proving the bot token", () => {
     expect(left).toHaveLength(1);
   });
 
-  it("takes a refusal for an answer", async () => {
+  it("treats a refusal as a definite response", async () => {
     const said = "slack refuses the bot token; cards cannot be posted";
     const { check, logs, waits } = checkOver([refused, proven]);
     check();
@@ -55,14 +55,14 @@ describe("proving the bot token", () => {
 });
 
 describe("who we are", () => {
-  it("is asked once for everybody who wants to know at the same time, and then known", async () => {
+  it("is requested once for all concurrent callers, and then cached", async () => {
     const { identity, left } = checkOver([unclear, proven, proven]);
     expect(await Promise.all([identity(), identity(), identity()])).toEqual([US, US, US]);
     expect(await identity()).toEqual(US);
     expect(left).toHaveLength(1);
   });
 
-  it("is not known while the token is refused, and asked again by the next who wants to know", async () => {
+  it("is unknown while the token is refused, and requested again by the next caller", async () => {
     const { identity, left } = checkOver([refused, proven]);
     expect(await identity()).toBeUndefined();
     expect(await identity()).toEqual(US);
@@ -78,7 +78,7 @@ describe("who we are", () => {
   });
 
   it("is not waited for longer than somebody waits for a click", async () => {
-    const never: Answer = async () => await new Promise(() => {});
+    const never: ScriptedResponse = async () => await new Promise(() => {});
     const { identity } = checkOver([never]);
     expect(await identity()).toBeUndefined();
   });

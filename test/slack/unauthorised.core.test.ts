@@ -121,7 +121,7 @@ describe.each(["socket", "http"] as const satisfies readonly Mode[])("over %s, w
     const { world, isGate, service, gateId } = guarded;
     const screen = world.slack.messages().find(isGate);
     const by = { id: "carol", name: "carol", role: "approver", groups: [] } as const;
-    const rejected = await service.ask({ type: "reject", runId: RUN, gateId, by, reason: "not at noon" });
+    const rejected = await service.request({ type: "reject", runId: RUN, gateId, by, reason: "not at noon" });
     expect(rejected.ok).toBe(true);
     const before = await guarded.events();
     await world.slack.as("U0BOB").click(screen ?? "", ACTIONS.approve);
@@ -160,8 +160,8 @@ describe("a form", () => {
   async function post({ world, url }: Guarded, payload: object): Promise<unknown> {
     const body = new URLSearchParams({ payload: JSON.stringify(payload) }).toString();
     const headers = { "content-type": "application/x-www-form-urlencoded", ...world.slack.sign(body) };
-    const answer = await fetch(url, { method: "POST", headers, body });
-    const text = await answer.text();
+    const response = await fetch(url, { method: "POST", headers, body });
+    const text = await response.text();
     await world.bot.idle();
     return text === "" ? {} : JSON.parse(text);
   }
@@ -188,7 +188,7 @@ describe("a form", () => {
     const formOf = await openForm(guarded);
     const by = { id: "carol", name: "carol", role: "approver", groups: [] } as const;
     const request = { type: "reject", runId: RUN, gateId: guarded.gateId, by, reason: "not at noon" } as const;
-    expect((await guarded.service.ask(request)).ok).toBe(true);
+    expect((await guarded.service.request(request)).ok).toBe(true);
     const before = await guarded.events();
     expect(JSON.stringify(await post(guarded, formOf("U0BOB")))).toContain("not at noon");
     await guarded.world.slack.as("U0BOB").click(screen ?? "", ACTIONS.confirmGate);
@@ -198,7 +198,7 @@ describe("a form", () => {
     expect(await guarded.events()).toEqual(before);
   });
 
-  it("of no known kind is answered, and does nothing", async () => {
+  it("of no known kind gets a response, and does nothing", async () => {
     await using guarded = await openGuarded("http", "destructive");
     const formOf = await openForm(guarded);
     const before = await guarded.events();
@@ -225,8 +225,8 @@ describe("a request", () => {
     await guarded.world.bot.idle();
     const sent = guarded.world.slack.lastRequest();
     const body = sent?.body.replaceAll("U0CAROL", "U0BOB") ?? "";
-    const answer = await fetch(guarded.url, { method: "POST", headers: sent?.headers ?? {}, body });
-    expect(answer.status).toBe(401);
+    const response = await fetch(guarded.url, { method: "POST", headers: sent?.headers ?? {}, body });
+    expect(response.status).toBe(401);
     expect(guarded.observer.refusals).toEqual(["role", "bad_signature"]);
     expect(await guarded.events()).toEqual(before);
   });

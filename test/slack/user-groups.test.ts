@@ -96,7 +96,7 @@ describe("createSlackDirectory", () => {
     expect((await world.directory.account("U0BOB")).name).toBe(shown);
   });
 
-  it("asks who we are once, and again only until there is an answer", async () => {
+  it("requests the bot's identity only until it gets a response", async () => {
     await using world = await open();
     world.slack.failNext("auth.test", { status: 500 });
     await expect(world.directory.account("U0ALICE")).rejects.toMatchObject({ reason: "unreachable" });
@@ -138,7 +138,7 @@ describe("createSlackDirectory", () => {
     { name: "an outage", fault: { status: 503 }, reason: "unreachable", retryable: true, says: "HTTP 503" },
     { name: "a broken connection", fault: "drop-after-effect", reason: "unreachable", retryable: true, says: "" },
     { name: "silence", fault: "silent", reason: "unreachable", retryable: true, says: "" },
-  ])("throws and asks no second time after $name", async ({ fault, reason, retryable, says }) => {
+  ])("throws and does not retry after $name", async ({ fault, reason, retryable, says }) => {
     await using world = await open({}, fault === "silent" ? 100 : 20_000);
     world.slack.failNext("usergroups.users.list", fault);
     const failing = world.directory.members("S0DBA111");

@@ -78,7 +78,7 @@ export function virtualTime(start: Timestamp, busy: () => boolean = () => false)
 async function quiet(busy: () => boolean): Promise<void> {
   for (let turns = 0; turns < QUIET_TURNS; turns++) {
     await new Promise((resolve) => setImmediate(resolve));
-    // Digests are made on other threads, one after another: those that were asked for before are ready when this one is.
+    // Digests are made on other threads, one after another: those that were requested before are ready when this one is.
     await crypto.subtle.digest("SHA-256", NOTHING);
     if (busy()) turns = -1;
   }

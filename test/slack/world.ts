@@ -66,7 +66,7 @@ export async function openWorld(
     botToken: BOT_TOKEN,
     appToken: APP_TOKEN,
     userToken: USER_TOKEN,
-    // What the manifest asks for is enough for everything that these tests do.
+    // The manifest's scopes are enough for everything that these tests do.
     scopes: scopesFor({ mode: "socket", userGroups: true, channels: "public", deletion: true }, "bot"),
     clock: sameTime ? clock : { now: () => Date.now() },
     ...more.slack,

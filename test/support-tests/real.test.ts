@@ -2,7 +2,7 @@ import { expect, it } from "@jest/globals";
 import { requireBinary } from "../support/binaries.ts";
 import { describeWith } from "../support/real.ts";
 
-it("a file of npm test cannot ask for a server", () => {
+it("a file of npm test cannot request a server", () => {
   expect(() => describeWith(["openssl", "vault"], "a suite", () => {})).toThrow("npm test cannot use vault; call this");
 });
 

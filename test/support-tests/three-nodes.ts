@@ -18,8 +18,8 @@ export const healthOf = async (cluster: OpenBaoCluster, node: OpenBaoNode): Prom
   (await cluster.call(node, "GET", "sys/health", undefined, "")).body as Health;
 
 const votersOf = async (cluster: OpenBaoCluster): Promise<readonly string[]> => {
-  const answer = await cluster.call(await cluster.activeNode(), "GET", "sys/storage/raft/configuration");
-  const { data } = answer.body as {
+  const response = await cluster.call(await cluster.activeNode(), "GET", "sys/storage/raft/configuration");
+  const { data } = response.body as {
     data: { config: { servers: { node_id: string; voter: boolean; leader: boolean }[] } };
   };
   return data.config.servers.filter(({ voter }) => voter).map((server) => server.node_id);
@@ -50,7 +50,7 @@ export function threeNodes(product: ServerProduct): void {
     expect(cluster.unsealKeys).toHaveLength(3);
   });
 
-  it("answers over TLS with a certificate that only its own authority vouches for", async () => {
+  it("responds over TLS with a certificate that only its own CA vouches for", async () => {
     const node = cluster.node("vault-1");
     expect(node.address).toMatch(/^https:\/\/127\.0\.0\.1:\d+$/u);
     await expect(fetch(`${node.address}/v1/sys/health`)).rejects.toThrow("fetch failed");
@@ -111,19 +111,19 @@ export function threeNodes(product: ServerProduct): void {
     expect(await healthOf(cluster, before)).toMatchObject({ sealed: false });
   });
 
-  it("does not get an answer from a suspended node until it is resumed", async () => {
+  it("does not get a response from a suspended node until it is resumed", async () => {
     const active = await cluster.activeNode();
     const standby = cluster.nodes.find((node) => node !== active) ?? active;
     const silent = AbortSignal.timeout(400);
     standby.suspend();
-    const answer = cluster.call(standby, "GET", "sys/health");
+    const response = cluster.call(standby, "GET", "sys/health");
     const first = await Promise.race([
-      answer.then(() => "answered"),
+      response.then(() => "answered"),
       new Promise((resolve) => silent.addEventListener("abort", () => resolve("silent"))),
     ]);
     standby.resume();
     expect(first).toBe("silent");
-    expect((await answer).statusCode).toBe(429);
+    expect((await response).statusCode).toBe(429);
   });
 
   it("lets a node that lost its data join again by itself, once it is unsealed", async () => {
@@ -137,7 +137,7 @@ export function threeNodes(product: ServerProduct): void {
     expect(await healthOf(cluster, standby)).toMatchObject({ initialized: true, sealed: false });
   });
 
-  it("names the nodes it has when asked for one it has not", () => {
+  it("lists its nodes when an unknown one is requested", () => {
     expect(() => cluster.node("vault-7")).toThrow('cannot find the node "vault-7"; did you mean "vault-0"?');
   });
 }

@@ -108,6 +108,6 @@ async function credentials({ directory, bearerToken }: AlertmanagerOptions): Pro
 /** Hands alerts to an Alertmanager, as Prometheus does. */
 export async function postAlerts(address: string, alerts: readonly object[]): Promise<void> {
   const headers = { "content-type": "application/json" };
-  const answer = await fetch(`${address}/api/v2/alerts`, { method: "POST", headers, body: JSON.stringify(alerts) });
-  if (!answer.ok) throw new Error(`cannot post alerts to ${address}: ${await answer.text()}`);
+  const response = await fetch(`${address}/api/v2/alerts`, { method: "POST", headers, body: JSON.stringify(alerts) });
+  if (!response.ok) throw new Error(`cannot post alerts to ${address}: ${await response.text()}`);
 }

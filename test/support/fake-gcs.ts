@@ -3,7 +3,7 @@ import { requireBinary } from "./binaries.ts";
 import { startLoopbackServer } from "./loopback-server.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
 
-/** fake-gcs-server, an emulator of Cloud Storage's JSON API, in memory. It asks for no login. */
+/** fake-gcs-server, an emulator of Cloud Storage's JSON API, in memory. It requires no login. */
 export type RunningFakeGcs = AsyncDisposable & {
   /** `http://127.0.0.1:<port>`. */
   readonly endpoint: string;
@@ -26,7 +26,7 @@ export async function startFakeGcs(): Promise<RunningFakeGcs> {
     args: (port) => ["-scheme=http", "-host=127.0.0.1", `-port=${port}`, "-backend=memory", "-log-level=error"],
   });
   resources.defer(() => process.kill());
-  const ask = async (path: string, init: RequestInit): Promise<Response> => {
+  const send = async (path: string, init: RequestInit): Promise<Response> => {
     const response = await fetch(endpoint + path, init);
     if (!response.ok) throw new Error(`fake-gcs-server answered ${response.status}: ${await response.text()}`);
     return response;
@@ -36,14 +36,14 @@ export async function startFakeGcs(): Promise<RunningFakeGcs> {
     endpoint,
     createBucket: async (settings) => {
       const name = `backups-${randomUUID()}`;
-      await ask("/storage/v1/b", { method: "POST", body: JSON.stringify({ name, ...settings }) });
+      await send("/storage/v1/b", { method: "POST", body: JSON.stringify({ name, ...settings }) });
       return name;
     },
     put: async (bucket, name, body, more) => {
       const query = new URLSearchParams({ uploadType: "media", name, ...more }).toString();
-      await ask(`/upload/storage/v1/b/${bucket}/o?${query}`, { method: "POST", body });
+      await send(`/upload/storage/v1/b/${bucket}/o?${query}`, { method: "POST", body });
     },
-    call: async (method, path) => await ask(`/storage/v1/b/${path}`, { method }),
+    call: async (method, path) => await send(`/storage/v1/b/${path}`, { method }),
     [Symbol.asyncDispose]: () => held.disposeAsync(),
   };
 }

@@ -14,9 +14,9 @@ import { portsOfWorker } from "./ports.ts";
 /** A real kube-apiserver with RBAC on a real etcd, without anything that would run pods: they are what the administrator says. */
 export type KubernetesApi = AsyncDisposable & {
   readonly address: string;
-  /** Calls the API as its administrator; throws unless the answer is 2xx, with the status as `code`. */
+  /** Calls the API as its administrator; throws unless the response is 2xx, with the status as `code`. */
   readonly admin: (method: "GET" | "POST" | "PATCH" | "DELETE", path: string, body?: unknown) => Promise<unknown>;
-  /** Reads a path as whoever a kubeconfig is for, and gives the status of the answer: 403 is "not permitted". */
+  /** Reads a path as whoever a kubeconfig is for, and gives the status of the response: 403 is "not permitted". */
   readonly statusOf: (kubeconfigFile: string, path: string) => Promise<number>;
   /** Path of a kubeconfig of the administrator. */
   readonly adminKubeconfig: string;
@@ -28,7 +28,7 @@ export type KubernetesApi = AsyncDisposable & {
   readonly start: () => Promise<void>;
 };
 
-type Answer = { readonly status: number; readonly text: string };
+type ApiResponse = { readonly status: number; readonly text: string };
 
 const Token = z.object({ status: z.object({ token: z.string() }) });
 const Kubeconfig = z.object({ users: z.tuple([z.object({ user: z.object({ token: z.string() }) })]) });
@@ -47,21 +47,23 @@ export async function startKubernetesApi(flags: readonly string[] = []): Promise
   const kubeconfig = async (name: string, token: string): Promise<string> =>
     await writeKubeconfig(join(directory, `${name}.kubeconfig`), { server: address, caFile: files.caFile, token });
 
-  const call = async (token: string, method: string, path: string, body?: unknown): Promise<Answer> => {
+  const call = async (token: string, method: string, path: string, body?: unknown): Promise<ApiResponse> => {
     const type = method === "PATCH" ? "application/merge-patch+json" : "application/json";
-    const answer = await request(`${address}${path}`, {
+    const response = await request(`${address}${path}`, {
       dispatcher: agent,
       method,
       headers: { authorization: `Bearer ${token}`, "content-type": type },
       ...(body === undefined ? {} : { body: JSON.stringify(body) }),
     });
-    return { status: answer.statusCode, text: await answer.body.text() };
+    return { status: response.statusCode, text: await response.body.text() };
   };
   const admin: KubernetesApi["admin"] = async (method, path, body) => {
-    const answer = await call(files.adminToken, method, path, body);
-    if (answer.status >= 300)
-      throw Object.assign(new Error(`${method} ${path}: ${answer.status} ${answer.text}`), { code: answer.status });
-    return answer.text.startsWith("{") ? JSON.parse(answer.text) : answer.text;
+    const response = await call(files.adminToken, method, path, body);
+    if (response.status >= 300)
+      throw Object.assign(new Error(`${method} ${path}: ${response.status} ${response.text}`), {
+        code: response.status,
+      });
+    return response.text.startsWith("{") ? JSON.parse(response.text) : response.text;
   };
 
   let running: OwnedProcess | undefined;

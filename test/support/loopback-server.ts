@@ -13,7 +13,7 @@ export type LoopbackOptions = {
   readonly command: string;
   readonly args: (port: number) => readonly string[];
   readonly directory: string;
-  /** Answers 200 when the server is ready. Without it, the server is ready when it listens. */
+  /** Returns 200 when the server is ready. Without it, the server is ready when it listens. */
   readonly readyPath?: string;
   /** Default: a minute. */
   readonly readyWithinMs?: number;

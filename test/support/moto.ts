@@ -3,7 +3,7 @@ import { CACHE, requireBinary } from "./binaries.ts";
 import { startLoopbackServer } from "./loopback-server.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
 
-/** Keys that moto takes while it asks for none in particular. */
+/** Keys that moto accepts while it does not check them. */
 export const MOTO_KEYS = { accessKeyId: "AKIACANARY0000000000", secretAccessKey: "canary-secret-access-key" };
 
 /** So many objects are a page of moto's listings, so that a few make several; S3 itself has 1000. */
@@ -56,16 +56,16 @@ function calls(endpoint: string, client: S3Client): Pick<RunningMoto, "createBuc
     put: async (Bucket, Key, bytes) =>
       void (await client.send(new PutObjectCommand({ Bucket, Key, Body: Buffer.alloc(bytes, "x") }))),
     createUser: async () => {
-      await askIam(endpoint, "CreateUser");
-      const answer = await askIam(endpoint, "CreateAccessKey");
+      await callIam(endpoint, "CreateUser");
+      const response = await callIam(endpoint, "CreateAccessKey");
       await post(`${endpoint}/moto-api/reset-auth`, "0", {});
-      return { accessKeyId: textOf(answer, "AccessKeyId"), secretAccessKey: textOf(answer, "SecretAccessKey") };
+      return { accessKeyId: textOf(response, "AccessKeyId"), secretAccessKey: textOf(response, "SecretAccessKey") };
     },
   };
 }
 
 /** Moto tells its services apart by what a request says that it is signed for. */
-async function askIam(endpoint: string, action: string): Promise<string> {
+async function callIam(endpoint: string, action: string): Promise<string> {
   const authorization = `AWS4-HMAC-SHA256 Credential=${MOTO_KEYS.accessKeyId}/20260101/us-east-1/iam/aws4_request, SignedHeaders=host, Signature=0`;
   const form = new URLSearchParams({ Action: action, UserName: "reader", Version: "2010-05-08" });
   return await post(endpoint, form, { authorization });

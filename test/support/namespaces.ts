@@ -1,12 +1,15 @@
 import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
 
-type Answer = { readonly data: Readonly<Record<string, unknown>>; readonly auth: { readonly client_token: string } };
+type ApiResponse = {
+  readonly data: Readonly<Record<string, unknown>>;
+  readonly auth: { readonly client_token: string };
+};
 
 /** Writes with the root token, and throws if that is refused. */
-export async function post(cluster: OpenBaoCluster, path: string, sent: object = {}): Promise<Answer> {
+export async function post(cluster: OpenBaoCluster, path: string, sent: object = {}): Promise<ApiResponse> {
   const { statusCode, body } = await cluster.call(await cluster.activeNode(), "POST", path, sent);
   if (statusCode >= 300) throw new Error(`${path} was answered ${statusCode}: ${JSON.stringify(body)}`);
-  return body as Answer;
+  return body as ApiResponse;
 }
 
 /** `team/sys/namespaces/sub` for `team/sub`. */

@@ -48,7 +48,7 @@ export type RunningPostgresql = AsyncDisposable & {
   readonly kill: () => Promise<void>;
   /** Ends it as an administrator does (SIGINT: connections are cut, transactions rolled back). */
   readonly stop: () => Promise<void>;
-  /** Starts it again on the same port and waits until it answers. */
+  /** Starts it again on the same port and waits until it responds. */
   readonly start: () => Promise<void>;
 };
 

@@ -74,7 +74,7 @@ const Alert = z.object({
 });
 const Alerts = z.object({ data: z.object({ alerts: z.array(Alert) }) });
 const Point = z.tuple([z.number(), z.string()]);
-const Answer = z.object({
+const ApiResponse = z.object({
   data: z.discriminatedUnion("resultType", [
     z.object({ resultType: z.literal("vector"), result: z.array(z.object({ metric: Labels, value: Point })) }),
     z.object({ resultType: z.literal("scalar"), result: Point }),
@@ -149,10 +149,10 @@ function configuration({ scrape, rules, alertmanager, externalLabels = {} }: Pro
 
 function questions(address: string): Pick<RunningPrometheus, "query" | "alerts" | "waitForAlert"> {
   const alerts = async (): Promise<readonly PrometheusAlert[]> =>
-    Alerts.parse(await ask(`${address}/api/v1/alerts`)).data.alerts;
+    Alerts.parse(await send(`${address}/api/v1/alerts`)).data.alerts;
   return {
     alerts,
-    query: async (promql) => samples(await ask(`${address}/api/v1/query?query=${encodeURIComponent(promql)}`)),
+    query: async (promql) => samples(await send(`${address}/api/v1/query?query=${encodeURIComponent(promql)}`)),
     waitForAlert: (name, state, timeoutMs = 30_000) =>
       waitFor(`the alert ${name} ${state}`, async () => matching(await alerts(), name, state), {
         timeoutMs,
@@ -184,7 +184,7 @@ function matching(
   return found.length > 0 ? found : undefined;
 }
 
-async function ask(url: string): Promise<unknown> {
+async function send(url: string): Promise<unknown> {
   const response = await fetch(url);
   const body: unknown = await response.json();
   if (response.status !== 200) throw new Error(`Prometheus answered ${response.status}: ${JSON.stringify(body)}`);
@@ -192,7 +192,7 @@ async function ask(url: string): Promise<unknown> {
 }
 
 function samples(body: unknown): readonly Sample[] {
-  const { data } = Answer.parse(body);
+  const { data } = ApiResponse.parse(body);
   if (data.resultType === "scalar") return [{ metric: {}, value: Number(data.result[1]) }];
   return data.result.map(({ metric, value }) => ({ metric, value: toNumber(value[1]) }));
 }

@@ -6,7 +6,7 @@ import { Transform } from "node:stream";
 export type Relay = Disposable & {
   readonly address: string;
   readonly connections: () => number;
-  /** Forgets the open connections. What is sent on one gets no answer, or a reset. */
+  /** Forgets the open connections. What is sent on one gets no response, or a reset. */
   readonly forget: (how: "silently" | "with a reset") => void;
   /** The open connections stay. */
   readonly refuseNew: () => void;

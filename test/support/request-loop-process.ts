@@ -11,31 +11,34 @@ export type RequestLoop = {
   readonly body: string;
   /** How many requests are under way at a time. */
   readonly parallel: number;
-  /** The time between an answer and the next request. With 0 the rate depends on the machine: use it only to saturate one. */
+  /** The time between a response and the next request. With 0 the rate depends on the machine: use it only to saturate one. */
   readonly pauseMs: number;
 };
 
 const BACK_OFF_MS = 200;
 
-/** Asks the same again and again; pauses after a 429 or a broken connection, as Vault's own clients do. Tells every status once a line. */
+/**
+ * Repeats one request; pauses after a 429 or a broken connection, as Vault's own clients do. Prints each status once,
+ * on its own line.
+ */
 function loop(settings: RequestLoop): void {
   const agent = new Agent({ keepAlive: true, maxSockets: settings.parallel });
   const seen = new Set<number>();
   let number = 0;
-  const ask = (): void => {
+  const send = (): void => {
     const { address, path, method, token, body, pauseMs } = settings;
     const url = `${address}/v1/${path.replace("#", String(number++))}`;
-    const asked = request(url, { agent, method, headers: { "x-vault-token": token } }, (answer) => {
-      const { statusCode = 0 } = answer;
+    const outgoing = request(url, { agent, method, headers: { "x-vault-token": token } }, (response) => {
+      const { statusCode = 0 } = response;
       if (!seen.has(statusCode)) process.stdout.write(`${statusCode}\n`);
       seen.add(statusCode);
-      answer.resume();
-      answer.on("end", () => void setTimeout(ask, statusCode === 429 ? BACK_OFF_MS : pauseMs));
+      response.resume();
+      response.on("end", () => void setTimeout(send, statusCode === 429 ? BACK_OFF_MS : pauseMs));
     });
-    asked.on("error", () => void setTimeout(ask, BACK_OFF_MS));
-    asked.end(body);
+    outgoing.on("error", () => void setTimeout(send, BACK_OFF_MS));
+    outgoing.end(body);
   };
-  for (let each = 0; each < settings.parallel; each++) ask();
+  for (let each = 0; each < settings.parallel; each++) send();
 }
 
 process.stdin.once("readable", () => {

@@ -5,12 +5,12 @@ import type { RequestLoop } from "./request-loop-process.ts";
 
 /** A client in a process of its own, so that what it takes is not taken from the program that is tested. */
 export type RunningLoop = AsyncDisposable & {
-  /** Every status that it was answered with so far, each once. */
+  /** The distinct status codes that it has received so far. */
   readonly statuses: () => readonly number[];
   readonly stop: () => Promise<void>;
 };
 
-/** Starts a client that asks the same again and again, over plain HTTP. It ends with this process. */
+/** Starts a client that repeats one request, over plain HTTP. It exits with this process. */
 export function startRequestLoop(settings: RequestLoop): RunningLoop {
   const file = fileURLToPath(new URL("request-loop-process.ts", import.meta.url));
   const child = spawn(process.execPath, [file], { stdio: ["pipe", "pipe", "inherit"] });

@@ -91,7 +91,7 @@ export async function startSeaweed(): Promise<RunningSeaweed> {
 /** Else each bucket gets volumes of its own, and in its first 15 s the master makes them only for the first. */
 async function shareVolumes(filer: string): Promise<void> {
   const body = JSON.stringify({ locations: [{ locationPrefix: "/buckets/", collection: "shared" }] });
-  const answer = await fetch(`${filer}/etc/seaweedfs/filer.conf`, { method: "PUT", body });
-  const said = await answer.text();
-  if (!answer.ok) throw new Error(`cannot set up SeaweedFS: it answered ${answer.status}: ${said}`);
+  const response = await fetch(`${filer}/etc/seaweedfs/filer.conf`, { method: "PUT", body });
+  const said = await response.text();
+  if (!response.ok) throw new Error(`cannot set up SeaweedFS: it answered ${response.status}: ${said}`);
 }

@@ -31,10 +31,10 @@ export async function sendAlert(
     ...(status === "resolved" && { endsAt: new Date(now).toISOString() }),
     fingerprint: key,
   };
-  const answer = await fetch(`${address}/alertmanager`, {
+  const response = await fetch(`${address}/alertmanager`, {
     method: "POST",
     headers: { authorization: `Bearer ${token}`, "content-type": "application/json" },
     body: JSON.stringify({ version: "4", groupKey: key, status, alerts: [alert] }),
   });
-  if (answer.status !== 200) throw new Error(`the webhook answered ${answer.status}: ${await answer.text()}`);
+  if (response.status !== 200) throw new Error(`the webhook answered ${response.status}: ${await response.text()}`);
 }

@@ -24,6 +24,6 @@ export async function waitUntilSettled(cluster: OpenBaoCluster, voters = cluster
 type LeaderView = { readonly is_self?: boolean; readonly leader_address?: string };
 
 async function readLeader(cluster: OpenBaoCluster, node: OpenBaoNode): Promise<LeaderView> {
-  const answer = await cluster.call(node, "GET", "sys/leader", undefined, "").catch(() => undefined);
-  return answer?.body ?? {};
+  const response = await cluster.call(node, "GET", "sys/leader", undefined, "").catch(() => undefined);
+  return response?.body ?? {};
 }

@@ -91,8 +91,8 @@ async function startDelayingLink(target: string) {
   const server = createServer((incoming, response) => {
     const { method, headers, url = "" } = incoming;
     const forward = () => {
-      const outgoing = request(target + url, { method, headers }, (answer) =>
-        answer.pipe(response.writeHead(answer.statusCode ?? 502, answer.headers)),
+      const outgoing = request(target + url, { method, headers }, (upstream) =>
+        upstream.pipe(response.writeHead(upstream.statusCode ?? 502, upstream.headers)),
       );
       incoming.pipe(outgoing.on("error", () => response.destroy()));
     };

@@ -51,12 +51,12 @@ function inFiles(directory: string, port: number): readonly string[] {
 }
 
 async function call(address: string, path: string, body: object, token = ""): Promise<Record<string, unknown>> {
-  const answer = await fetch(`${address}/v1/${path}`, {
+  const response = await fetch(`${address}/v1/${path}`, {
     method: "PUT",
     headers: { "x-vault-token": token },
     body: JSON.stringify(body),
   });
-  return (await answer.json()) as Record<string, unknown>;
+  return (await response.json()) as Record<string, unknown>;
 }
 
 type Made = Pick<SingleServer, "rootToken" | "unsealKey">;

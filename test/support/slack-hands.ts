@@ -68,7 +68,7 @@ async function newRunOf({ app }: Pick<SlackWorld, "app">, deed: () => Promise<un
 
 /** Presses "Done" under a manual step. */
 export async function confirmWork(world: SlackWorld, { run }: LoadedRun, person: PersonName): Promise<void> {
-  const message = await asking(world, run.id, `manual:${stepOf(run)}:`);
+  const message = await findPrompt(world, run.id, `manual:${stepOf(run)}:`);
   await press(world, person, message, ACTIONS.manualDone);
 }
 
@@ -79,7 +79,7 @@ export async function answer(
   person: PersonName,
   value: string,
 ): Promise<string> {
-  const message = await asking(world, run.id, `asking:${stepOf(run)}:`);
+  const message = await findPrompt(world, run.id, `asking:${stepOf(run)}:`);
   const options = run.status === "open" ? answerOptions(run) : [];
   if (options.length > 0) {
     await press(
@@ -119,7 +119,7 @@ export async function approve(
 
 /** Presses "Try again" where a step failed. */
 export async function retry(world: SlackWorld, { run }: LoadedRun, person: PersonName): Promise<void> {
-  const message = await asking(world, run.id, `stuck:${stepOf(run)}:`);
+  const message = await findPrompt(world, run.id, `stuck:${stepOf(run)}:`);
   await press(world, person, message, ACTIONS.retry);
 }
 
@@ -131,7 +131,7 @@ export async function giveUp(
   how: { readonly what: "skip" | "abort" | "markDone" | "retry"; readonly reason: string },
 ): Promise<string> {
   if (how.what === "skip" && run.status === "open" && exitLabels(run).skip !== undefined) {
-    await press(world, person, await asking(world, run.id, `manual:${stepOf(run)}:`), ACTIONS.leave);
+    await press(world, person, await findPrompt(world, run.id, `manual:${stepOf(run)}:`), ACTIONS.leave);
     return how.what;
   }
   const action = how.what === "retry" ? ACTIONS.retryUnknown : ACTIONS[how.what];
@@ -195,7 +195,7 @@ async function submit(
   return Object.values(outcome.errors).join(" ");
 }
 
-async function asking(world: SlackWorld, runId: string, key: string): Promise<StandInMessage> {
+async function findPrompt(world: SlackWorld, runId: string, key: string): Promise<StandInMessage> {
   return await world.slack.waitForMessage(
     (message) => JSON.stringify(message.metadata ?? {}).includes(`run:${runId}/${key}`) && holds(message, "action_id"),
     PATIENCE_MS,

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import { connect, type AddressInfo, type Socket } from "node:net";
 
-/** A company's proxy on loopback. It opens tunnels to ports of 127.0.0.1 only, whatever host is asked for. */
+/** A company's proxy on loopback. It opens tunnels to ports of 127.0.0.1 only, whatever host is requested. */
 export type TunnelProxy = AsyncDisposable & {
   /** `127.0.0.1:PORT`. */
   readonly host: string;
@@ -10,7 +10,7 @@ export type TunnelProxy = AsyncDisposable & {
   readonly tunnels: readonly string[];
 };
 
-/** Starts a proxy; with `login` (`user:password`) it answers 407 to all others. */
+/** Starts a proxy; with `login` (`user:password`) it returns 407 to all others. */
 export async function startTunnelProxy(login?: string): Promise<TunnelProxy> {
   const tunnels: string[] = [];
   const sockets: Socket[] = [];

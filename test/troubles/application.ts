@@ -1,12 +1,12 @@
 import { createApiClient } from "../../src/demo/openbao/api-client.ts";
 import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
 
-/** An application that goes on asking, whatever comes of it. */
+/** An application that keeps sending requests, whatever their outcome. */
 export type Application = Disposable;
 
 const PACE_MS = 500;
 
-/** Its pool of connections. When 128 writes wait, a leader answers nothing at all, which is a trouble of its own. */
+/** Its pool of connections. When 128 writes wait, a leader does not respond at all, which is an incident of its own. */
 const AT_ONCE = 40;
 
 /**
@@ -26,19 +26,19 @@ export async function startApplication(cluster: OpenBaoCluster): Promise<Applica
   });
 }
 
-/** Each of these clients asks again as soon as it has its answer, so they make a queue of a fixed length. */
-export function keepAsking(clients: number, ask: () => Promise<unknown>): Application {
+/** Each of these clients queries again as soon as it has its response, so they make a queue of a fixed length. */
+export function keepRequesting(clients: number, send: () => Promise<unknown>): Application {
   const stopped = new AbortController();
-  const askOn = async (): Promise<void> => {
-    while (!stopped.signal.aborted) await ask();
+  const requestLoop = async (): Promise<void> => {
+    while (!stopped.signal.aborted) await send();
   };
-  for (let client = 0; client < clients; client++) askOn().catch(() => undefined);
+  for (let client = 0; client < clients; client++) requestLoop().catch(() => undefined);
   return { [Symbol.dispose]: () => stopped.abort() };
 }
 
-/** Asks at a steady pace, without waiting for the answers. */
-export function every(milliseconds: number, ask: (turn: number) => Promise<unknown>): Application {
+/** Sends requests at a steady rate, without waiting for the responses. */
+export function every(milliseconds: number, send: (turn: number) => Promise<unknown>): Application {
   let turn = 0;
-  const timer = setInterval(() => void ask(turn++).catch(() => undefined), milliseconds);
+  const timer = setInterval(() => void send(turn++).catch(() => undefined), milliseconds);
   return { [Symbol.dispose]: () => clearInterval(timer) };
 }

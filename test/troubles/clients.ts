@@ -122,7 +122,7 @@ async function mountAppRole(cluster: OpenBaoCluster) {
   return { login, expire };
 }
 
-/** A stand-in answers TokenReview, or refuses Vault as an API server does when the reviewer's token has expired. */
+/** A stand-in responds to TokenReview, or refuses Vault as an API server does when the reviewer's token has expired. */
 async function mountKubernetes(cluster: OpenBaoCluster) {
   const user = { username: "system:serviceaccount:shop:app", uid: "uid-1", groups: ["system:serviceaccounts"] };
   const review = { apiVersion: "authentication.k8s.io/v1", kind: "TokenReview", status: { authenticated: true, user } };

@@ -37,8 +37,8 @@ export async function stepDown(cluster: OpenBaoCluster, leader: OpenBaoNode): Pr
   await write(cluster, "sys/step-down");
   const others = cluster.nodes.filter((node) => node !== leader);
   const { next } = await waitFor("a node that takes over or seals itself", async () => {
-    const answers = await Promise.all(others.map(async (node) => await cluster.call(node, "GET", "sys/health")));
-    const codes = answers.map(({ statusCode }) => statusCode);
+    const responses = await Promise.all(others.map(async (node) => await cluster.call(node, "GET", "sys/health")));
+    const codes = responses.map(({ statusCode }) => statusCode);
     if (codes.includes(SEALED)) return { next: undefined };
     return codes.includes(ACTIVE) ? { next: others[codes.indexOf(ACTIVE)] } : undefined;
   });
@@ -47,8 +47,8 @@ export async function stepDown(cluster: OpenBaoCluster, leader: OpenBaoNode): Pr
 
 /** The nodes that cannot decrypt the leader's entry in storage. */
 export async function nodesWithoutKey(cluster: OpenBaoCluster): Promise<readonly OpenBaoNode[]> {
-  const answers = await Promise.all(cluster.nodes.map(async (node) => await cluster.call(node, "GET", "sys/leader")));
-  return cluster.nodes.filter((_, index) => JSON.stringify(answers[index]?.body).includes("no decryption key"));
+  const responses = await Promise.all(cluster.nodes.map(async (node) => await cluster.call(node, "GET", "sys/leader")));
+  return cluster.nodes.filter((_, index) => JSON.stringify(responses[index]?.body).includes("no decryption key"));
 }
 
 /**

@@ -23,8 +23,8 @@ async function limitFiles({ pid }: OpenBaoNode, limit: number): Promise<void> {
 }
 
 /**
- * Plays a client that asks once on each of its connections and leaves them open, until the leader has `wanted` files
- * open. Hundreds of handshakes at once would be an overload instead. Returns the cure.
+ * Simulates a client that sends one request on each of its connections and leaves them open, until the leader has
+ * `wanted` files open. Hundreds of handshakes at once would be an overload instead. Returns the fix.
  */
 async function leakConnections({ cluster, hold }: Stage, leader: OpenBaoNode, wanted: number) {
   const ca = await readFile(cluster.caFile);

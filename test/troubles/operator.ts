@@ -23,14 +23,14 @@ export async function editConfig(
   return async () => await writeFile(file, before);
 }
 
-/** Writes to the leader with the root token, until one takes it; gives the answer's body. */
+/** Writes to the leader with the root token, until one takes it; gives the response's body. */
 export async function write(cluster: OpenBaoCluster, path: string, body: object = {}): Promise<unknown> {
-  const answer = await waitFor(`a leader that takes ${path}`, async () => {
+  const response = await waitFor(`a leader that takes ${path}`, async () => {
     const result = await cluster.call(await cluster.activeNode(), "POST", path, body);
     if (result.statusCode >= 300) throw new Error(`${result.statusCode} ${JSON.stringify(result.body)}`);
     return result;
   });
-  return answer.body;
+  return response.body;
 }
 
 /** Does something so many times, eight at a time. */

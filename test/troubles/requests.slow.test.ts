@@ -31,7 +31,7 @@ async function logInFirstTime(cluster: OpenBaoCluster, role: string): Promise<vo
 /** Limits count by address, and 127.0.0.1 is refused. */
 async function raiseLimit(address: string, token: string): Promise<void> {
   const options = { method: "POST", localAddress: "127.0.0.2", agent: false, headers: { "x-vault-token": token } };
-  const sent = request(`${address}/v1/${QUOTA}`, options, (answer) => answer.resume());
+  const sent = request(`${address}/v1/${QUOTA}`, options, (response) => response.resume());
   await once(sent.end(JSON.stringify({ rate: 1000, interval: 1 })), "close");
 }
 
@@ -39,7 +39,7 @@ const TROUBLES: readonly Trouble[] = [
   {
     report: "V8",
     title: "The identity store is full: first logins fail, and every light is green",
-    // OpenBao does not count its answers by status code.
+    // OpenBao does not count its responses by status code.
     only: "vault",
     problem: "requests-fail",
     scenes: { "requests-fail": "vault" },

@@ -43,11 +43,11 @@ async function restartWith({ nodes }: OpenBaoCluster, shares: readonly string[])
   for (const node of nodes) for (const share of shares) await node.unsealWith(share);
 }
 
-/** Saves whatever is answered, as `curl -o` does. The file is dated back: for ten minutes it might still be written. */
-async function saveAnswer({ cluster, backups }: Stage, address: string, token: string): Promise<Made> {
+/** Saves whatever is served, as `curl -o` does. The file is dated back: for ten minutes it might still be written. */
+async function saveResponse({ cluster, backups }: Stage, address: string, token: string): Promise<Made> {
   const headers = { "x-vault-token": token };
-  const answer = await fetch(`${address}/v1/sys/storage/raft/snapshot`, { headers, redirect: "manual" });
-  await writeFile(join(backups, "nightly.snap"), Buffer.from(await answer.arrayBuffer()));
+  const response = await fetch(`${address}/v1/sys/storage/raft/snapshot`, { headers, redirect: "manual" });
+  await writeFile(join(backups, "nightly.snap"), Buffer.from(await response.arrayBuffer()));
   for (const [name, minutes] of [
     [FIRST_BACKUP, 24 * 60],
     ["nightly.snap", 10],
@@ -70,7 +70,7 @@ const TROUBLES: readonly Trouble[] = [
       const prometheus = await watch();
       const { shares } = await restoreForeign(cluster);
       const node = cluster.node("vault-0");
-      // A node of OpenBao now and then asks for as many shares as the other cluster did.
+      // A node of OpenBao now and then requests as many shares as the other cluster did.
       const { t: needed } = (await cluster.call(node, "GET", "sys/seal-status")).body as { t: number };
       for (const [given, key] of cluster.unsealKeys.slice(0, needed).entries()) {
         await waitForSeries(prometheus, `sealwatch_node_seal_progress{vault_node="${node.name}"} == ${given}`);
@@ -104,7 +104,7 @@ const TROUBLES: readonly Trouble[] = [
     make: async (stage) => {
       await stage.watch();
       const [standby] = await standbysOf(stage.cluster);
-      return await saveAnswer(stage, standby.address, stage.cluster.rootToken);
+      return await saveResponse(stage, standby.address, stage.cluster.rootToken);
     },
   },
   {
@@ -114,7 +114,7 @@ const TROUBLES: readonly Trouble[] = [
     scenes: { "broken-backup": "openbao" },
     make: async (stage) => {
       await stage.watch();
-      return await saveAnswer(stage, (await stage.cluster.activeNode()).address, "expired");
+      return await saveResponse(stage, (await stage.cluster.activeNode()).address, "expired");
     },
   },
 ];

@@ -5,7 +5,7 @@ import { standbysOf } from "../runbooks/drills/seen.ts";
 import { createSealable } from "../support/namespaces.ts";
 import { describeWith } from "../support/real.ts";
 import { slowDownDisk } from "../support/slow-disk.ts";
-import { keepAsking } from "./application.ts";
+import { keepRequesting } from "./application.ts";
 import { joinAnew, write } from "./operator.ts";
 import { playTroubles } from "./play.ts";
 import type { Trouble } from "./trouble.ts";
@@ -23,7 +23,7 @@ const TROUBLES: readonly Trouble[] = [
       const logs = AUDIT_DEVICES.map(({ file }) => join(directory, file));
       const disk = hold(slowDownDisk(pid, 100, logs));
       // The log takes five requests a second, and the application makes two.
-      const clients = hold(keepAsking(4, async () => await cluster.call(leader, "GET", "auth/token/lookup-self")));
+      const clients = hold(keepRequesting(4, async () => await cluster.call(leader, "GET", "auth/token/lookup-self")));
       return { node: name, heal: async () => await disk.mend().then(clients[Symbol.dispose]) };
     },
   },

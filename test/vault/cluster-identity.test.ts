@@ -9,7 +9,7 @@ const PROD: ClusterIdentity = { clusterId: "id-1", clusterName: "prod" };
 describe("readClusterIdentity", () => {
   it("pins what the cluster first says", async () => {
     const memory = remembering();
-    expect(await ask([says("vault-0", {})], memory)).toEqual(PROD);
+    expect(await readIdentity([says("vault-0", {})], memory)).toEqual(PROD);
     expect(memory.load("prod")).toEqual(PROD);
   });
 
@@ -18,18 +18,20 @@ describe("readClusterIdentity", () => {
     { name: "unreachable", node: () => fakeNode("vault-0") },
     { name: "silent about its id", node: () => says("vault-0", { clusterId: "" }) },
   ])("gives the remembered one while every node is $name, and undefined when none was seen", async ({ node }) => {
-    expect(await ask([node()], remembering(PROD))).toEqual(PROD);
-    expect(await ask([node()], remembering())).toBeUndefined();
+    expect(await readIdentity([node()], remembering(PROD))).toEqual(PROD);
+    expect(await readIdentity([node()], remembering())).toBeUndefined();
   });
 
   it("gives the configured id while no node can say and none was seen", async () => {
-    const identity = await ask([fakeNode("vault-0")], remembering(), "id-9");
+    const identity = await readIdentity([fakeNode("vault-0")], remembering(), "id-9");
     expect(identity).toEqual({ clusterId: "id-9", clusterName: "" });
   });
 
   it("refuses a node of another cluster than the remembered one, and keeps the memory", async () => {
     const memory = remembering(PROD);
-    await expect(ask([says("vault-0", {}), says("vault-1", { clusterId: "id-2" })], memory)).rejects.toMatchObject({
+    await expect(
+      readIdentity([says("vault-0", {}), says("vault-1", { clusterId: "id-2" })], memory),
+    ).rejects.toMatchObject({
       reason: "wrong-cluster",
       retryable: false,
       message:
@@ -42,7 +44,7 @@ describe("readClusterIdentity", () => {
   it("refuses two nodes that disagree, and remembers neither", async () => {
     const memory = remembering();
     const nodes = [says("vault-0", {}), says("vault-1", { clusterId: "id-2" })];
-    await expect(ask(nodes, memory)).rejects.toMatchObject({ reason: "wrong-cluster" });
+    await expect(readIdentity(nodes, memory)).rejects.toMatchObject({ reason: "wrong-cluster" });
     expect(memory.load("prod")).toBeUndefined();
   });
 
@@ -50,15 +52,15 @@ describe("readClusterIdentity", () => {
     const memory = remembering(PROD);
     const rebuilt = says("vault-0", { clusterId: "id-2" });
 
-    expect(await ask([rebuilt], memory, "id-2")).toEqual({ clusterId: "id-2", clusterName: "prod" });
+    expect(await readIdentity([rebuilt], memory, "id-2")).toEqual({ clusterId: "id-2", clusterName: "prod" });
     expect(memory.load("prod")?.clusterId).toBe("id-2");
-    await expect(ask([rebuilt], memory, "id-1")).rejects.toMatchObject({
+    await expect(readIdentity([rebuilt], memory, "id-1")).rejects.toMatchObject({
       message: expect.stringContaining("it says cluster id id-2, but prod is configured as id-1"),
     });
   });
 });
 
-async function ask(
+async function readIdentity(
   nodes: readonly VaultNode[],
   memory: IdentityMemory,
   configuredId?: string,

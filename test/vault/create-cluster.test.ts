@@ -45,7 +45,7 @@ describe("createVaultCluster", () => {
   it.each([
     { name: "openbao", body: OPENBAO },
     { name: "vault", body: { ...OPENBAO, performance_standby: false } },
-  ])("detects $name by the keys of sys/health, and asks once", async ({ name, body }) => {
+  ])("detects $name by the keys of sys/health, and queries once", async ({ name, body }) => {
     await using server = await startRawServer(json(503, body));
     const cluster = create({ nodes: [node("gone"), { name: "vault-0", address: server.address }] });
 
@@ -56,7 +56,7 @@ describe("createVaultCluster", () => {
     expect(server.received).toHaveLength(1);
   });
 
-  it("knows no product while no node answers, and takes the configured one without asking", async () => {
+  it("knows no product while no node responds, and takes the configured one without querying", async () => {
     const nodes = [node("gone")];
     expect(await create({ nodes }).product()).toBe("unknown");
     expect(await create({ nodes, product: "vault" }).product()).toBe("vault");

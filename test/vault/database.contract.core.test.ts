@@ -45,7 +45,7 @@ function databaseContract(node: () => VaultNode): void {
     expect(await node().read(databaseConnection(ORDERS))).toMatchObject(settings);
   });
 
-  it("finds no other connection or mount, and answers a change of such a connection with a server error", async () => {
+  it("finds no other connection or mount, and responds to a change of such a connection with a server error", async () => {
     const other = { ...ORDERS, connection: "other" };
     expect(await outcomeOf(node().read(databaseConnection(other)))).toBe("not-found");
     expect(await outcomeOf(node().read(databaseConnection({ ...ORDERS, mount: "other" })))).toBe("not-found");
@@ -98,15 +98,15 @@ describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "the database engi
     expect(await node.read(staticRole("database", "app"))).toEqual({ user: "app", connection: "orders" });
   });
 
-  it("answers a reset with a wrong password well only if it says that it does not verify", async () => {
+  it("accepts a reset with a wrong password only if it says that it does not verify", async () => {
     const wrong = { ...ORDERS, connection: "wrong" };
     await write("database/config/wrong", { ...settings, password: "wrong", verify_connection: false });
     const { verifies } = await node.read(databaseConnection(wrong));
-    const isAnsweredWell = await node.change(connectionReset(wrong)).then(
+    const hasSucceeded = await node.change(connectionReset(wrong)).then(
       () => true,
       () => false,
     );
-    expect({ verifies, isAnsweredWell }).toEqual({
+    expect({ verifies, isAnsweredWell: hasSucceeded }).toEqual({
       verifies: product === "openbao",
       isAnsweredWell: product === "vault",
     });

@@ -110,13 +110,13 @@ describeWith(["openssl"], "TLS", () => {
     const caFile = join(directory.path, "late.pem");
     const node = { name: "vault-0", address: server.address };
     const transport = createVaultTransport({ node, tls: { caFile }, tokens: {} });
-    const ask = async () => await transport.request({ method: "GET", path: "sys/leader", token: "none" });
+    const send = async () => await transport.request({ method: "GET", path: "sys/leader", token: "none" });
     try {
-      await expect(ask()).rejects.toMatchObject({
+      await expect(send()).rejects.toMatchObject({
         message: expect.stringContaining(`cannot use tls.caFile: the file ${caFile} cannot be read`),
       });
       await copyFile(authority.caFile, caFile);
-      expect((await ask()).statusCode).toBe(200);
+      expect((await send()).statusCode).toBe(200);
     } finally {
       await transport.close();
     }

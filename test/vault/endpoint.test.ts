@@ -26,7 +26,7 @@ function transport(): { readonly transport: VaultTransport; readonly asked: Vaul
 const SEVEN: Endpoint<number> = {
   path: "sys/seven",
   token: "read",
-  answer: z.object({ data: z.number() }).transform(({ data }) => data),
+  response: z.object({ data: z.number() }).transform(({ data }) => data),
 };
 
 describe("reading an endpoint", () => {
@@ -44,7 +44,7 @@ describe("reading an endpoint", () => {
   it("is a POST with a question where the endpoint has one, marked as a call that changes nothing", async () => {
     const { transport: to, asked } = transport();
     await createVaultNode(to, "raft-0").read({ ...SEVEN, question: { id: "a" } });
-    expect(asked).toEqual([{ method: "POST", path: "sys/seven", token: "read", body: { id: "a" }, asks: true }]);
+    expect(asked).toEqual([{ method: "POST", path: "sys/seven", token: "read", body: { id: "a" }, isQuery: true }]);
   });
 });
 
@@ -54,7 +54,7 @@ describe("a change", () => {
     const node = createVaultNode(to, "raft-0");
     const change = { method: "PUT", path: "sys/seven", body: { id: "a" }, timeoutMs: 9 } as const;
     await node.change(change);
-    expect(await node.change({ ...change, answer: SEVEN.answer }, { timeoutMs: 5 })).toBe(7);
+    expect(await node.change({ ...change, response: SEVEN.response }, { timeoutMs: 5 })).toBe(7);
     expect(asked).toEqual([
       { ...change, token: "operate" },
       { ...change, token: "operate", timeoutMs: 5 },

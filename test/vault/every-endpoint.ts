@@ -5,12 +5,15 @@ import type { CallOptions, VaultTransport } from "../../src/vault/call.ts";
 import type { Change, Endpoint, StreamedEndpoint } from "../../src/vault/endpoint.ts";
 import { createVaultNode } from "../../src/vault/node.ts";
 
-/** One call of the API as the program makes it; with `unread` nothing of a good answer is read here (a stream, or a change that says nothing). */
+/**
+ * One call of the API as the program makes it; with `unread` nothing of a good response is read here (a stream, or a
+ * change that says nothing).
+ */
 export type EndpointCall = {
   readonly file: string;
   readonly name: string;
   readonly unread: boolean;
-  readonly answer: Endpoint<unknown>["answer"] | undefined;
+  readonly response: Endpoint<unknown>["response"] | undefined;
   readonly call: (transport: VaultTransport, options: CallOptions) => Promise<unknown>;
 };
 
@@ -69,17 +72,17 @@ function toCall(file: string, name: string, value: unknown): readonly EndpointCa
     const given = ARGUMENTS[name] ?? [];
     const call: EndpointCall["call"] = async (transport, options) =>
       await readOut(await (value as Reader)(transport, ...given, options));
-    return [{ file, name, unread: CHANGES.has(name), answer: undefined, call }];
+    return [{ file, name, unread: CHANGES.has(name), response: undefined, call }];
   }
   const given = ARGUMENTS[name] ?? ["example/"];
   return fromData(file, name, (value as (...all: readonly unknown[]) => unknown)(...given));
 }
 
 /** A stream is a call that goes on until it is read. */
-async function readOut(answer: unknown): Promise<unknown> {
-  const { body } = Object(answer) as { readonly body?: AsyncIterable<Uint8Array> };
+async function readOut(response: unknown): Promise<unknown> {
+  const { body } = Object(response) as { readonly body?: AsyncIterable<Uint8Array> };
   let bytes = 0;
-  if (body === undefined) return answer;
+  if (body === undefined) return response;
   for await (const piece of body) {
     bytes += piece.length;
     if (bytes > 1_000_000) break;
@@ -93,13 +96,13 @@ function fromData(file: string, name: string, value: unknown): readonly Endpoint
     const change = value as Change<unknown>;
     const call: EndpointCall["call"] = async (transport, options) =>
       await createVaultNode(transport, "").change(change, options);
-    return [{ file, name, unread: change.answer === undefined, answer: change.answer, call }];
+    return [{ file, name, unread: change.response === undefined, response: change.response, call }];
   }
-  if ("answer" in value) {
+  if ("response" in value) {
     const endpoint = value as Endpoint<unknown>;
     const call: EndpointCall["call"] = async (transport, options) =>
       await createVaultNode(transport, "").read(endpoint, options);
-    return [{ file, name, unread: false, answer: endpoint.answer, call }];
+    return [{ file, name, unread: false, response: endpoint.response, call }];
   }
   const call: EndpointCall["call"] = async (transport, options) => {
     const { body } = await transport.stream({ ...options, ...(value as StreamedEndpoint), maxBytes: 1_000_000 });
@@ -107,5 +110,5 @@ function fromData(file: string, name: string, value: unknown): readonly Endpoint
     for await (const chunk of body) bytes += chunk.length;
     return bytes;
   };
-  return [{ file, name, unread: true, answer: undefined, call }];
+  return [{ file, name, unread: true, response: undefined, call }];
 }

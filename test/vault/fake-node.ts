@@ -3,11 +3,11 @@ import type { VaultCluster } from "../../src/vault/cluster.ts";
 import type { SysHealth, SysLeader } from "../../src/vault/endpoints/health.ts";
 import type { SysSealStatus } from "../../src/vault/endpoints/seal.ts";
 import { createVaultNode, type VaultNode } from "../../src/vault/node.ts";
-import { unaskedOperator } from "./minting/fake-operator.ts";
+import { unusedOperator } from "./minting/fake-operator.ts";
 
-/** The server behind a fake node: it gives the JSON of its answer (for a stream, its text or bytes), or throws. */
-export type FakeServer = (request: VaultRequest, how: "request" | "stream") => Promise<FakeAnswer>;
-export type FakeAnswer = { readonly body: unknown; readonly statusCode?: number };
+/** The server behind a fake node: it gives the JSON of its response (for a stream, its text or bytes), or throws. */
+export type FakeServer = (request: VaultRequest, how: "request" | "stream") => Promise<FakeResponse>;
+export type FakeResponse = { readonly body: unknown; readonly statusCode?: number };
 
 export const NO_LISTENER: ListenerProbe = {
   resolveMs: undefined,
@@ -17,7 +17,11 @@ export const NO_LISTENER: ListenerProbe = {
 };
 
 /** The real node over a fake server, but for the members that a test gives. Without a server, every other call fails. */
-export function fakeNode(name: string, members: Partial<VaultNode> = {}, server: FakeServer = unasked): VaultNode {
+export function fakeNode(
+  name: string,
+  members: Partial<VaultNode> = {},
+  server: FakeServer = unexpectedCall,
+): VaultNode {
   const node = createVaultNode(
     {
       nodeName: name,
@@ -27,7 +31,7 @@ export function fakeNode(name: string, members: Partial<VaultNode> = {}, server:
         headers: {},
         body: bytesOf(await server({ ...request, method: "GET" }, "stream")),
       }),
-      probeListener: async () => unasked(),
+      probeListener: async () => unexpectedCall(),
       close: async () => {},
     },
     name,
@@ -46,23 +50,23 @@ export function fakeClusterOf(
     name,
     nodes,
     expectedNodes: nodes.length,
-    node: unasked,
-    activeNode: unasked,
-    identity: unasked,
-    knownIdentity: unasked,
-    operator: unaskedOperator,
-    product: unasked,
-    close: unasked,
+    node: unexpectedCall,
+    activeNode: unexpectedCall,
+    identity: unexpectedCall,
+    knownIdentity: unexpectedCall,
+    operator: unusedOperator,
+    product: unexpectedCall,
+    close: unexpectedCall,
     ...members,
   };
 }
 
-function unasked(): never {
+function unexpectedCall(): never {
   throw new Error("this test does not expect this call to Vault");
 }
 
 /** Text comes in pieces that end in the middle of lines, as those of a socket do. */
-async function* bytesOf({ body }: FakeAnswer): AsyncGenerator<Uint8Array> {
+async function* bytesOf({ body }: FakeResponse): AsyncGenerator<Uint8Array> {
   if (typeof body !== "string") yield* body as AsyncIterable<Uint8Array>;
   else for (let at = 0; at < body.length; at += 7) yield Buffer.from(body.slice(at, at + 7));
 }

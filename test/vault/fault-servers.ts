@@ -4,7 +4,7 @@ import { once } from "node:events";
 import type { AddressInfo } from "node:net";
 import type { FailureReason } from "../../src/lib/failure.ts";
 
-/** FaultServer is a server that misbehaves in one way, whatever it is asked. */
+/** A server that misbehaves in one way, whatever the request. */
 export type FaultServer = AsyncDisposable & { readonly address: string };
 
 /** Fault is one way to misbehave, and what a call may say of it. */
@@ -26,7 +26,7 @@ const WRONG_TYPES = JSON.stringify({
   auth: "nobody",
 });
 
-type Answer = (request: IncomingMessage, response: ServerResponse) => void;
+type Handler = (request: IncomingMessage, response: ServerResponse) => void;
 
 /** Every way to misbehave in which a connection comes about and TLS plays no part. */
 export const faults: readonly Fault[] = [
@@ -85,14 +85,14 @@ export const faults: readonly Fault[] = [
   },
 ];
 
-/** Starts a server that sends whoever asks to `target`. */
+/** Starts a server that redirects every request to `target`. */
 export async function startRedirecting(target: string): Promise<FaultServer> {
   return await serve((request, response) => {
     response.writeHead(307, { location: `${target}${request.url ?? ""}` }).end();
   });
 }
 
-/** Starts a server that remembers who asked it with what. */
+/** Starts a server that records the requests that it receives. */
 export async function startListener(): Promise<FaultServer & { readonly seen: IncomingMessage[] }> {
   const seen: IncomingMessage[] = [];
   const server = await serve((request, response) => {
@@ -102,12 +102,12 @@ export async function startListener(): Promise<FaultServer & { readonly seen: In
   return { ...server, seen };
 }
 
-function json(status: number, body: unknown, headers: Readonly<Record<string, string>> = {}): Answer {
+function json(status: number, body: unknown, headers: Readonly<Record<string, string>> = {}): Handler {
   return (_request, response) =>
     void response.writeHead(status, { "content-type": "application/json", ...headers }).end(JSON.stringify(body));
 }
 
-function text(status: number, body: string): Answer {
+function text(status: number, body: string): Handler {
   return (_request, response) => void response.writeHead(status, { "content-type": "text/html" }).end(body);
 }
 
@@ -127,8 +127,8 @@ function flood(response: ServerResponse): void {
   pump();
 }
 
-async function serve(answer: Answer): Promise<FaultServer> {
-  const server = createServer(answer);
+async function serve(handle: Handler): Promise<FaultServer> {
+  const server = createServer(handle);
   server.on("connection", (socket) => socket.on("error", () => {}));
   return await listening(server, () => server.closeAllConnections());
 }

@@ -79,8 +79,8 @@ describe("every endpoint", () => {
     expect(elsewhere.seen).toEqual([]);
   });
 
-  it("reads any JSON as an answer or refuses it, and never throws anything but that", () => {
-    const schemas = endpoints.flatMap(({ answer }) => answer ?? []);
+  it("reads any JSON as a response or refuses it, and never throws anything but that", () => {
+    const schemas = endpoints.flatMap(({ response }) => response ?? []);
     fc.assert(
       fc.property(fc.oneof(fc.jsonValue(), fc.record({ data: fc.jsonValue() })), (body) => {
         for (const schema of schemas) expect(typeof schema.safeParse(body).success).toBe("boolean");

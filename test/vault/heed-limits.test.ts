@@ -37,19 +37,19 @@ function limitedNode({ rate, blockMs, retryAfter }: { rate: number; blockMs: num
   /** What a scrape does: everything at once, within 9 s. */
   const scrape = async (call: Partial<VaultRequest> = {}) => {
     const ends = new AbortController();
-    const asked = Array.from(
+    const pending = Array.from(
       { length: 14 },
       async (_, index) => await ask(`sys/${index}`, { ...call, signal: ends.signal }),
     );
     await settled();
     await time.advance(9000);
     ends.abort();
-    return (await Promise.all(asked)).filter((result) => result === "answered").length;
+    return (await Promise.all(pending)).filter((result) => result === "answered").length;
   };
   return { time, answered, refused, ask, scrape, limit };
 }
 
-it("asks nothing while a limit refuses it, and says when it will", async () => {
+it("sends no request while a limit refuses it, and says when it will", async () => {
   const { ask, time, refused } = limitedNode({ rate: 1, blockMs: 8000 });
   await ask("sys/leader");
   expect(await ask("sys/leader")).toBe("cannot read it: too many");

@@ -12,7 +12,7 @@ const READ_TOKEN = "hvs.readreadreadreadreadread";
 const OPERATE_TOKEN = "hvs.operateoperateoperateoperate";
 
 describe("what a transport sends", () => {
-  it("sends path, query, body and the token that was asked for", async () => {
+  it("sends path, query, body and the token that was requested", async () => {
     await using server = await startRawServer(json(200, { data: 1 }));
     await using transport = open(server.address);
 
@@ -113,7 +113,7 @@ describe("redirects", () => {
 });
 
 describe("time", () => {
-  it("ends a call that gets no answer", async () => {
+  it("ends a call that gets no response", async () => {
     await using server = await startRawServer(() => {});
     await using transport = open(server.address, { timeouts: { responseMs: 50 } });
 
@@ -125,7 +125,7 @@ describe("time", () => {
     });
   });
 
-  it("ends a call whose answer begins and never ends, and the call's own time wins", async () => {
+  it("ends a call whose response begins and never ends, and the call's own time wins", async () => {
     await using server = await startRawServer((response) => {
       response.writeHead(200).write("{");
     });
@@ -175,7 +175,7 @@ describe("time", () => {
 });
 
 describe("size", () => {
-  it("stops reading an answer that is too large", async () => {
+  it("stops reading a response that is too large", async () => {
     const { promise: closed, resolve } = Promise.withResolvers<void>();
     await using server = await startRawServer((response) => {
       response.on("close", resolve);
@@ -195,7 +195,7 @@ describe("size", () => {
     await closed;
   });
 
-  it("takes an answer of exactly the size", async () => {
+  it("takes a response of exactly the size", async () => {
     await using server = await startRawServer((response) => response.end("x".repeat(1000)));
     await using transport = open(server.address);
 
@@ -258,13 +258,13 @@ describe("garbage", () => {
 
 describe("secrets", () => {
   it.each([
-    { name: "a refusal that repeats the token", answer: json(400, { errors: [`token ${OPERATE_TOKEN} is odd`] }) },
-    { name: "a denial", answer: json(403, { errors: ["permission denied"] }) },
-    { name: "a server error", answer: json(500, { errors: ["internal error"] }) },
-    { name: "a redirect", answer: json(307, {}, { location: `http://127.0.0.1:1/v1/x?t=${OPERATE_TOKEN}` }) },
-    { name: "silence", answer: () => {} },
-  ])("are not in the error after $name, whatever prints it", async ({ answer }) => {
-    await using server = await startRawServer(answer);
+    { name: "a refusal that repeats the token", response: json(400, { errors: [`token ${OPERATE_TOKEN} is odd`] }) },
+    { name: "a denial", response: json(403, { errors: ["permission denied"] }) },
+    { name: "a server error", response: json(500, { errors: ["internal error"] }) },
+    { name: "a redirect", response: json(307, {}, { location: `http://127.0.0.1:1/v1/x?t=${OPERATE_TOKEN}` }) },
+    { name: "silence", response: () => {} },
+  ])("are not in the error after $name, whatever prints it", async ({ response }) => {
+    await using server = await startRawServer(response);
     await using transport = open(server.address, { timeouts: { responseMs: 50 } });
 
     const error = await transport

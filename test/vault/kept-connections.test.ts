@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { systemClock, systemTimers } from "../../src/app/system.ts";
-import { askNode } from "../../src/diagnosis/probe-nodes.ts";
+import { probeNode } from "../../src/diagnosis/probe-nodes.ts";
 import { startSimulatedCluster } from "../../src/sandbox/vault/simulated-cluster.ts";
 import { keepConnections } from "../../src/vault/kept-connections.ts";
 import { createVaultNode } from "../../src/vault/node.ts";
@@ -19,7 +19,8 @@ async function start({ isImpatient = false } = {}) {
     { clock, timers: isImpatient ? systemTimers : { after: () => () => undefined } },
   );
   held.defer(transport.close);
-  const poll = async () => await askNode(createVaultNode(transport, "vault-0"), { clock, call: { timeoutMs: 20_000 } });
+  const poll = async () =>
+    await probeNode(createVaultNode(transport, "vault-0"), { clock, call: { timeoutMs: 20_000 } });
   await poll();
   return { relay, transport, time, poll, [Symbol.asyncDispose]: async () => await held.disposeAsync() };
 }

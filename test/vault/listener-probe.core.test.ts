@@ -103,7 +103,7 @@ describeWith(["openssl"], "what a TLS listener shows", () => {
     });
   });
 
-  it("has only such names as a client can ask for", async () => {
+  it("has only such names as a client can request", async () => {
     const names = "DNS:*.vault.example,IP:::1,email:ops@vault.example,DNS:<!channel>";
     const certificate = await ours.issue({ name: "many", from: day(-1), until: day(9), names });
 
@@ -145,11 +145,11 @@ describeWith(["openssl"], "what a TLS listener shows", () => {
     expect(await shownBy(good, { caFile: ours.certFile, ...files })).toMatchObject({ trusted: true, nameMismatch });
   });
 
-  it("is asked for by the configured name, so that a listener of several certificates shows the right one", async () => {
-    const asked: string[] = [];
+  it("is requested by the configured name, so that a listener of several certificates shows the right one", async () => {
+    const requested: string[] = [];
     await using listener = await tlsListener(good, {
       SNICallback: (name, done) => {
-        asked.push(name);
+        requested.push(name);
         done(null);
       },
     });
@@ -158,7 +158,7 @@ describeWith(["openssl"], "what a TLS listener shows", () => {
     await probe(`https://localhost:${listener.port}`, { caFile: ours.certFile });
     await probe(`https://127.0.0.1:${listener.port}`, { caFile: ours.certFile });
 
-    expect(asked).toEqual(["vault-0.internal", "localhost"]);
+    expect(requested).toEqual(["vault-0.internal", "localhost"]);
   });
 
   it("ends with the first certificate of its chain that ends", async () => {

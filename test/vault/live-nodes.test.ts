@@ -111,7 +111,7 @@ describe("a cluster whose nodes are discovered", () => {
     expect(cluster.nodes.map(({ raftNodeId }) => raftNodeId)).toEqual(["vault-0", "b7c1"]);
   });
 
-  it("asks those who are there now", async () => {
+  it("queries the current nodes", async () => {
     await using server = await startRawServer(
       json(503, { initialized: true, sealed: true, standby: true, server_time_utc: 1, version: "2.7.2" }),
     );
@@ -126,20 +126,20 @@ describe("a cluster whose nodes are discovered", () => {
   });
 
   it("lets a node that goes end the calls under way, closes its connections then, and refuses new calls", async () => {
-    const { promise: answered, resolve: answer } = Promise.withResolvers<void>();
-    const { promise: asked, resolve: ask } = Promise.withResolvers<void>();
+    const { promise: responded, resolve: respond } = Promise.withResolvers<void>();
+    const { promise: requested, resolve: markRequested } = Promise.withResolvers<void>();
     await using server = await startRawServer((response, request) => {
-      ask();
-      void answered.then(() => json(200, { ha_enabled: true, leader_address: "" })(response, request));
+      markRequested();
+      void responded.then(() => json(200, { ha_enabled: true, leader_address: "" })(response, request));
     });
     const { world, cluster, names, closed } = clusterOf([], [at("vault-0", server.address)]);
     const node = cluster.node("vault-0");
     const call = node.leader();
-    await asked;
+    await requested;
 
     world.found = [];
     expect(names()).toEqual([]);
-    answer();
+    respond();
 
     expect(await call).toMatchObject({ leaderAddress: "" });
     expect(closed).toEqual(["vault-0 idle"]);

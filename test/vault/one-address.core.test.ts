@@ -12,7 +12,7 @@ import type { SimulationOptions } from "../../src/sandbox/vault/state.ts";
 import type { VaultRequest, VaultTransport } from "../../src/vault/call.ts";
 import { createVaultCluster, type ClusterAddress } from "../../src/vault/create-cluster.ts";
 import { sysMetrics } from "../../src/vault/endpoints/server.ts";
-import { isSafeToAsk } from "../../src/vault/one-address/peers.ts";
+import { isSafeToProbe } from "../../src/vault/one-address/peers.ts";
 import { repeatUntilLeader } from "../../src/vault/one-address/to-leader.ts";
 import { createVaultTransport } from "../../src/vault/transport.ts";
 
@@ -29,15 +29,15 @@ async function atStandby(simulation: Partial<SimulationOptions> = {}, config: Pa
       identityMemory: { load: () => undefined, save: () => {} },
       transportFor: (node) => {
         const transport = createVaultTransport({ node, tokens: { read: source, operate: source } });
-        const noted = <T extends Pick<VaultRequest, "token">>(asked: T): T => {
+        const noted = <T extends Pick<VaultRequest, "token">>(requested: T): T => {
           if (cutOff.has(node.name)) throw new Error("no route");
-          if (asked.token !== "none") tokenWentTo.add(node.name);
-          return asked;
+          if (requested.token !== "none") tokenWentTo.add(node.name);
+          return requested;
         };
         return {
           ...transport,
-          request: async (asked) => await transport.request(noted(asked)),
-          stream: async (asked) => await transport.stream(noted(asked)),
+          request: async (requested) => await transport.request(noted(requested)),
+          stream: async (requested) => await transport.stream(noted(requested)),
         };
       },
     },
@@ -128,7 +128,7 @@ it.each([
     return { statusCode: 204, headers: {}, text: "", body: undefined };
   };
   const transport = { nodeName: "lb", request } as unknown as VaultTransport;
-  const repeating = repeatUntilLeader({ transport, rotation: () => ({ standbysAnswer: false }) });
+  const repeating = repeatUntilLeader({ transport, rotation: () => ({ standbysRespond: false }) });
   await Promise.allSettled([repeating.request({ method, path, token: "operate" })]);
 
   expect(sent).toBe(times);
@@ -149,7 +149,7 @@ it.each([
   expect(seal).toHaveBeenCalledTimes(calls);
 });
 
-it("sealing through a balancer asks again after an answer without a cluster id", async () => {
+it("sealing through a balancer queries again after a response without a cluster id", async () => {
   await using world = await atStandby();
   const node = world.context.cluster.node("entry");
   const seal = jest.fn(async () => {
@@ -190,6 +190,6 @@ it.each([
   ["https://localhost:8200", false],
   ["unix:///run/vault.sock", false],
   ["", false],
-])("an advertised address %j may be asked: %s", (address, isSafe) => {
-  expect(isSafeToAsk(address, "https://vault.example")).toBe(isSafe);
+])("an advertised address %j may be queried: %s", (address, isSafe) => {
+  expect(isSafeToProbe(address, "https://vault.example")).toBe(isSafe);
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { policyLine } from "../../src/vault/answer-failure.ts";
+import { policyLine } from "../../src/vault/response-failure.ts";
 import type { VaultRequest } from "../../src/vault/call.ts";
 
 type Row = Pick<VaultRequest, "method" | "path" | "query"> & { readonly line: string };

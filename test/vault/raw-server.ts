@@ -10,7 +10,7 @@ export type ReceivedRequest = {
   readonly body: string;
 };
 
-/** A server on loopback that answers as a test says, and keeps what it got. */
+/** A server on loopback that responds as a test says, and keeps what it got. */
 export type RawServer = AsyncDisposable & { readonly address: string; readonly received: readonly ReceivedRequest[] };
 
 type Handler = (response: ServerResponse, request: ReceivedRequest) => void;
@@ -46,7 +46,7 @@ export async function startRawServer(
   };
 }
 
-/** Answers with JSON. */
+/** Responds with JSON. */
 export function json(statusCode: number, body: unknown, headers: Readonly<Record<string, string>> = {}): Handler {
   return (response) => {
     response.writeHead(statusCode, { "content-type": "application/json", ...headers });

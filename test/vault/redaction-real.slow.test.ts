@@ -1,5 +1,5 @@
 import { expect, it, jest } from "@jest/globals";
-import { errorText } from "../../src/vault/answer-failure.ts";
+import { errorText } from "../../src/vault/response-failure.ts";
 import { abortedBy, carryOut } from "../runbooks/drills/carry-out.ts";
 import { startDrill } from "../runbooks/drills/drill-world.ts";
 import { startPostgresql } from "../support/postgresql.ts";
@@ -24,7 +24,7 @@ describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "a malformed conne
         verify_connection: verify,
       });
     await write(cluster, "sys/mounts/database", { type: "database" });
-    const answers: unknown[] = [];
+    const responses: unknown[] = [];
     for (const [plugin, url] of [
       ["postgresql", `${libpq} password = Kiwi sslmode=bogus`],
       ["postgresql", `${libpq} password=Kiwi\\ Kiwi sslmode=bogus`],
@@ -37,7 +37,7 @@ describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "a malformed conne
       ["hana", `hdb://vault:Kiwi?Kiwi@${host}`],
       ["mongodb", `mongodb://vault:Kiwi%Kiwi@${host}/admin`],
     ] as const)
-      answers.push((await configure(plugin, url)).body);
+      responses.push((await configure(plugin, url)).body);
 
     await database.execute("postgres", "CREATE ROLE vault LOGIN CREATEROLE PASSWORD 'Kiwi'");
     await configure("postgresql", `${libpq} password=Kiwi dbname=postgres sslmode=disable`);
@@ -59,8 +59,8 @@ describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "a malformed conne
     );
 
     const stored = await world.app.core.store.runs.read(ended.run.id);
-    const places = { errors: answers.map(errorText), stored, slack: world.slack.payloads(), log: world.log() };
-    expect(JSON.stringify(answers)).toContain("Kiwi");
+    const places = { errors: responses.map(errorText), stored, slack: world.slack.payloads(), log: world.log() };
+    expect(JSON.stringify(responses)).toContain("Kiwi");
     expect(JSON.stringify(stored)).toContain("sslmode is invalid");
     expect(Object.entries(places).flatMap(([name, held]) => (/Kiwi/u.test(JSON.stringify(held)) ? name : []))).toEqual(
       [],

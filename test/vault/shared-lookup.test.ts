@@ -14,17 +14,17 @@ const NEXT: readonly LookupAddress[] = [
   { address: "2001:db8::2", family: 6 },
 ];
 
-/** A name server whose answers a test gives by hand, in the order of the questions. */
+/** A name server whose responses a test gives by hand, in the order of the queries. */
 function begin() {
   const time = createManualTime();
-  const questions: { readonly host: string; readonly answer: PromiseWithResolvers<readonly LookupAddress[]> }[] = [];
+  const questions: { readonly host: string; readonly response: PromiseWithResolvers<readonly LookupAddress[]> }[] = [];
   const lookup = createSharedLookup({
     ...time.clock,
     ...time.timers,
     addresses: async (host) => {
-      const answer = Promise.withResolvers<readonly LookupAddress[]>();
-      questions.push({ host, answer });
-      return await answer.promise;
+      const response = Promise.withResolvers<readonly LookupAddress[]>();
+      questions.push({ host, response });
+      return await response.promise;
     },
   });
   const all = promisify((host: string, done: (error: Error | null, addresses: unknown) => void) => {
@@ -34,34 +34,34 @@ function begin() {
 }
 
 describe("a lookup", () => {
-  it("asks for a name once at a time, whoever wants it", async () => {
+  it("runs one query per name at a time, for any number of callers", async () => {
     const { questions, all } = begin();
-    const answers = Promise.all([all("a"), all("a"), all("b")]);
+    const responses = Promise.all([all("a"), all("a"), all("b")]);
     expect(questions.map(({ host }) => host)).toEqual(["a", "b"]);
 
-    questions[0]?.answer.resolve(FIRST);
-    questions[1]?.answer.resolve(NEXT);
+    questions[0]?.response.resolve(FIRST);
+    questions[1]?.response.resolve(NEXT);
 
-    expect(await answers).toEqual([FIRST, FIRST, NEXT]);
+    expect(await responses).toEqual([FIRST, FIRST, NEXT]);
   });
 
-  it("takes a new answer that comes in time", async () => {
+  it("takes a new response that comes in time", async () => {
     const { questions, all, time } = begin();
     const first = all("a");
-    questions[0]?.answer.resolve(FIRST);
+    questions[0]?.response.resolve(FIRST);
     await first;
 
     const second = all("a");
-    questions[1]?.answer.resolve(NEXT);
+    questions[1]?.response.resolve(NEXT);
 
     expect(await second).toEqual(NEXT);
     expect(time.pending()).toBe(0);
   });
 
-  it("takes the last addresses when the answer is late, and asks no second time meanwhile", async () => {
+  it("takes the last addresses when the response is late, and queries no second time meanwhile", async () => {
     const { questions, all, time } = begin();
     const first = all("a");
-    questions[0]?.answer.resolve(FIRST);
+    questions[0]?.response.resolve(FIRST);
     await first;
 
     const late = all("a");
@@ -72,7 +72,7 @@ describe("a lookup", () => {
     expect(await later).toEqual(FIRST);
     expect(questions).toHaveLength(2);
 
-    questions[1]?.answer.resolve(NEXT);
+    questions[1]?.response.resolve(NEXT);
     await settled();
     const last = all("a");
     await time.advance(300);
@@ -82,21 +82,21 @@ describe("a lookup", () => {
   it("does not take addresses that are older than ten minutes", async () => {
     const { questions, all, time } = begin();
     const first = all("a");
-    questions[0]?.answer.resolve(FIRST);
+    questions[0]?.response.resolve(FIRST);
     await first;
     await time.advance(600_001);
 
     const second = all("a");
     await time.advance(60_000);
-    questions[1]?.answer.resolve(NEXT);
+    questions[1]?.response.resolve(NEXT);
 
     expect(await second).toEqual(NEXT);
   });
 
-  it("gives a failure to everybody who waits, and asks anew afterwards", async () => {
+  it("gives a failure to everybody who waits, and queries again afterwards", async () => {
     const { questions, all } = begin();
     const failing = Promise.allSettled([all("a"), all("a")]);
-    questions[0]?.answer.reject(Object.assign(new Error("no such name"), { code: "ENOTFOUND" }));
+    questions[0]?.response.reject(Object.assign(new Error("no such name"), { code: "ENOTFOUND" }));
 
     expect(await failing).toMatchObject([{ reason: { code: "ENOTFOUND" } }, { reason: { code: "ENOTFOUND" } }]);
     void all("a");
@@ -106,8 +106,8 @@ describe("a lookup", () => {
   it("gives one address to whoever wants one", () => {
     const { questions, lookup } = begin();
     const { promise, resolve } = Promise.withResolvers<unknown>();
-    lookup("a", {}, (...answer) => resolve(answer));
-    questions[0]?.answer.resolve(NEXT);
+    lookup("a", {}, (...response) => resolve(response));
+    questions[0]?.response.resolve(NEXT);
     return expect(promise).resolves.toEqual([null, "192.0.2.2", 4]);
   });
 
@@ -119,11 +119,11 @@ describe("a lookup", () => {
     const { questions, lookup } = begin();
     const dispatcher = createDispatcher({ connectMs: 5000, lookup });
 
-    const asked = dispatcher.request({ origin: `http://vault-0.internal:${port}`, path: "/", method: "GET" });
+    const pending = dispatcher.request({ origin: `http://vault-0.internal:${port}`, path: "/", method: "GET" });
     while (questions.length === 0) await settled();
-    questions[0]?.answer.resolve([{ address: "127.0.0.1", family: 4 }]);
+    questions[0]?.response.resolve([{ address: "127.0.0.1", family: 4 }]);
 
-    expect(await (await asked).body.text()).toBe(`vault-0.internal:${port}`);
+    expect(await (await pending).body.text()).toBe(`vault-0.internal:${port}`);
     await dispatcher.close();
   });
 });

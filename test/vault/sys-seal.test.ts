@@ -6,7 +6,7 @@ import { sealNode } from "../../src/vault/endpoints/seal.ts";
 const DENIED = new FailureError({ reason: "denied", retryable: false, message: "403" });
 
 describe("a seal that is denied", () => {
-  it("is asked for again, because the node may not have heard of a new token yet", async () => {
+  it("is requested again, because the node may not have heard of a new token yet", async () => {
     const request = jest.fn(async () => ({})).mockRejectedValueOnce(DENIED);
     await sealNode({ request } as unknown as VaultTransport);
     expect(request).toHaveBeenCalledTimes(2);

@@ -88,8 +88,8 @@ describe("thrownFailure", () => {
     expect(connectionFailure({ ...CALL, method: "POST" }, LIMITS, error).retryable).toBe(retryable);
   });
 
-  it("frightens nobody about a question that is a POST: it is a read, and may be asked again", () => {
-    const failure = connectionFailure({ ...CALL, method: "POST", asks: true }, LIMITS, new CutOff("timeout"));
+  it("does not warn about a read-only POST, which may be retried", () => {
+    const failure = connectionFailure({ ...CALL, method: "POST", isQuery: true }, LIMITS, new CutOff("timeout"));
     expect(failure).toMatchObject({ reason: "timeout", retryable: true });
     expect(failure.message).toMatch(/^cannot read sys\/leader on vault-1: /u);
     expect(failure.message).not.toContain("may have taken effect");

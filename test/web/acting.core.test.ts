@@ -58,10 +58,10 @@ describe("a person who is signed in", () => {
   ])("is refused at a gate as %s", async (_who, person, changed, why) => {
     const { runId, path, approval } = await startToGate(world);
 
-    const answer = await post(world, path, { ...approval, ...changed }, world.as(person));
+    const response = await post(world, path, { ...approval, ...changed }, world.as(person));
 
-    expect(answer.status).toBeGreaterThanOrEqual(400);
-    expect(await answer.text()).toMatch(why);
+    expect(response.status).toBeGreaterThanOrEqual(400);
+    expect(await response.text()).toMatch(why);
     expect(await votesOf(runId)).toEqual([]);
   });
 
@@ -162,7 +162,7 @@ describe("foreign text", () => {
     const paths = ["/", path, `/runs?q=${query}`, `/runs/${encodeURIComponent(MARKUP)}`, `/runbooks/${query}`];
 
     const pages = await Promise.all([
-      ...forms.map(async (answer) => await answer.text()),
+      ...forms.map(async (response) => await response.text()),
       ...[...paths, `/runbooks/sealed-node?node=${query}`].map(async (each) => await pageAt(world, each, alice)),
       pageAt(world, "/sign-in", world.as(MARKUP)),
     ]);
@@ -175,10 +175,14 @@ describe("foreign text", () => {
     const { runId, path } = await startToGate(world);
     const token = `hvs.${"Canary0".repeat(13)}`;
 
-    const answer = await post(world, path, { type: "note", text: `use ${token}` }, world.as("alice"));
+    const response = await post(world, path, { type: "note", text: `use ${token}` }, world.as("alice"));
 
     const kept = JSON.stringify(await world.app.core.store.runs.read(runId));
-    expect([await answer.text(), kept, world.log()].map((text) => text.includes(token))).toEqual([false, false, false]);
+    expect([await response.text(), kept, world.log()].map((text) => text.includes(token))).toEqual([
+      false,
+      false,
+      false,
+    ]);
   });
 
   it.each(["/runs/../../etc/passwd", "/runs/..%2F..%2Fsealwatch.yaml/export.md", "/runbooks/..%2Fsealwatch"])(
@@ -186,8 +190,8 @@ describe("foreign text", () => {
     async (path) => {
       const { port } = new URL(world.app.address);
       const status = await new Promise((resolve) => {
-        get({ host: "127.0.0.1", port, path, headers: world.as("alice") }, (answer) =>
-          resolve(answer.resume().statusCode),
+        get({ host: "127.0.0.1", port, path, headers: world.as("alice") }, (response) =>
+          resolve(response.resume().statusCode),
         );
       });
 
@@ -203,9 +207,9 @@ describe("10,000 listeners", () => {
     const listen = async () => {
       for (let count = 0; count < 100; count += 1)
         await new Promise((resolve) => {
-          get(`${world.app.address}${path}.json?version`, (answer) => {
-            if (answer.statusCode !== 200) refusals.push(`${answer.statusCode} ${answer.headers["retry-after"]}`);
-            answer.resume().on("end", resolve);
+          get(`${world.app.address}${path}.json?version`, (response) => {
+            if (response.statusCode !== 200) refusals.push(`${response.statusCode} ${response.headers["retry-after"]}`);
+            response.resume().on("end", resolve);
           });
         });
     };

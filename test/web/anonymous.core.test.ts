@@ -5,8 +5,8 @@ import { startServe } from "../app/start-serve.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { BEHIND_PROXY, LISTED, post, startSignInWorld } from "./sign-in-world.ts";
 
-/** What every endpoint answers to a visitor with made-up credentials. */
-async function allAnswers(app: { readonly address: string }): Promise<string> {
+/** Every endpoint's response to a visitor with made-up credentials. */
+async function allResponses(app: { readonly address: string }): Promise<string> {
   const headers = {
     Authorization: "Bearer a.b.c",
     "Content-Type": "application/json",
@@ -15,13 +15,13 @@ async function allAnswers(app: { readonly address: string }): Promise<string> {
   };
   const pages = ["/", "/runs", "/runs/1.json", "/runbooks/hand-over", "/sign-in", "/-/ready", "/api/me"];
   const body = JSON.stringify({ code: "BBBBB-BBBBB", verifier: "v".repeat(43) });
-  const answers = await Promise.all([
+  const responses = await Promise.all([
     ...pages.map(async (path) => await fetch(app.address + path, { headers })),
     ...["/api/sign-in", "/api/sign-out", "/mcp", "/-/reload", "/alertmanager"].map(
       async (path) => await fetch(app.address + path, { method: "POST", headers, body }),
     ),
   ]);
-  return (await Promise.all(answers.map(async (answer) => await answer.text()))).join("\n");
+  return (await Promise.all(responses.map(async (response) => await response.text()))).join("\n");
 }
 
 describe("a visitor without a role", () => {
@@ -31,11 +31,11 @@ describe("a visitor without a role", () => {
     config.access.groups = [{ name: "security", people: ["nobody"] }];
     await writeFile(world.configFile, stringify(config));
     for (const headers of [{}, world.as("stranger")]) {
-      const answer = await post(world, "/-/reload", {}, headers);
-      expect(answer.status).toBe(500);
-      expect(await answer.text()).not.toMatch(/alice|nobody|sealwatch\.yaml/u);
+      const response = await post(world, "/-/reload", {}, headers);
+      expect(response.status).toBe(500);
+      expect(await response.text()).not.toMatch(/alice|nobody|sealwatch\.yaml/u);
     }
-    expect(await allAnswers(world.app)).not.toMatch(/alice|nobody|sealwatch\.yaml/u);
+    expect(await allResponses(world.app)).not.toMatch(/alice|nobody|sealwatch\.yaml/u);
     expect(await (await post(world, "/-/reload", {}, world.as("alice"))).text()).toMatch(/sealwatch\.yaml.*nobody/u);
   });
 
@@ -55,7 +55,7 @@ describe("a visitor without a role", () => {
     const secret = "x".repeat(40);
     await using served = await startServe(file, { SESSION_KEY: secret, PROXY: secret });
     await served.until("/-/ready", "store: failed");
-    expect(await allAnswers(served)).not.toContain(directory.path);
+    expect(await allResponses(served)).not.toContain(directory.path);
     const headers = { "X-Person": "alice", "X-Sealwatch-Proxy-Secret": secret };
     expect(await served.get("/-/ready", { headers })).toContain(path);
   });
@@ -68,9 +68,9 @@ describe("a visitor without a role", () => {
       signIn: { sessionKey: secret, proxy: { ...BEHIND_PROXY.proxy, secret } },
     });
     await writeFile(secret.file, "");
-    const answers = await allAnswers(world.app);
-    expect(answers).toContain("a secret cannot be read");
-    expect(answers).not.toContain(secret.file);
+    const responses = await allResponses(world.app);
+    expect(responses).toContain("a secret cannot be read");
+    expect(responses).not.toContain(secret.file);
     expect(world.log()).toContain(secret.file);
   });
 });

@@ -9,7 +9,7 @@ import { createApiRouter, type ApiOptions } from "../../src/web/api.ts";
 import { fakeCluster } from "./cluster-fixture.ts";
 import { lostPeer } from "./runs.ts";
 
-/** An API without runs, for a viewer. Its list holds only the limit that it was asked for. */
+/** An API without runs, for a viewer. Its list holds only the requested limit. */
 async function startApi() {
   const options = {
     signIn: {
@@ -28,7 +28,7 @@ async function startApi() {
   return { ...api, [Symbol.asyncDispose]: async () => await server[Symbol.asyncDispose]() };
 }
 
-describe("the API, as a terminal asks it", () => {
+describe("the API, as a terminal calls it", () => {
   it.each([
     { query: "", limit: 20 },
     { query: "?limit=many", limit: 20 },

@@ -77,7 +77,7 @@ describeWith(["chromium"], "a run's page in a browser", () => {
     expect(complaints).toEqual([]);
   });
 
-  it("says that it is old while the server does not answer, and no more when it does", async () => {
+  it("says that it is stale while the server does not respond, and no more when it does", async () => {
     await open(loaded(manual));
     const listen = server.address.slice("http://".length);
     await server.close();
@@ -91,9 +91,11 @@ describeWith(["chromium"], "a run's page in a browser", () => {
   it("does not take a command away while someone copies it", async () => {
     await open(loaded(manual));
     await page.getByText("ping -c1 vault-2").selectText();
-    const asked = page.waitForResponse(async (answer) => (await answer.text()).includes(`"version":${atGate.length}`));
+    const polled = page.waitForResponse(async (response) =>
+      (await response.text()).includes(`"version":${atGate.length}`),
+    );
     current = loaded(atGate);
-    await asked;
+    await polled;
     expect(await page.evaluate("String(getSelection())")).toContain("ping -c1 vault-2");
     await page.evaluate("getSelection().removeAllRanges()");
     await page.getByText("Approval needed").waitFor();

@@ -21,19 +21,19 @@ describeWith(["chromium"], "a page that updates itself", () => {
     const { runs } = world.app.core;
     const erin = { runId: "run-1", by: actor("erin") };
     await runs.start({ ...erin, runbook: "hand-over", inputs: { cluster: "prod" }, origin: { surface: "web" } });
-    await runs.ask({ ...erin, type: "answer", step: "which", value: "vault-1" });
+    await runs.request({ ...erin, type: "answer", step: "which", value: "vault-1" });
     const { page } = await openPage(browser, world.app.address, { ...PHONE, extraHTTPHeaders: world.as("bob") });
     await page.goto(`${world.app.address}/runs/run-1`);
     const name = page.getByLabel("Type the cluster's name");
     await name.fill("prod");
     expect(await flawsOf(page)).toEqual([]);
 
-    await runs.ask({ ...erin, type: "note", text: "Xyzzy" });
+    await runs.request({ ...erin, type: "note", text: "Xyzzy" });
     await page.getByText("Xyzzy").first().waitFor();
     expect(await name.inputValue()).toBe("prod");
 
-    await runs.ask({ ...erin, type: "change-answer", step: "which" });
-    await runs.ask({ ...erin, type: "answer", step: "which", value: "vault-2" });
+    await runs.request({ ...erin, type: "change-answer", step: "which" });
+    await runs.request({ ...erin, type: "answer", step: "which", value: "vault-2" });
     await page.getByRole("heading", { name: "Wipe vault-2" }).waitFor();
     expect(await name.inputValue()).toBe("");
   }, 120_000);

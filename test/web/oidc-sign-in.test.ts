@@ -25,8 +25,8 @@ afterAll(async () => {
 });
 
 const now = () => Math.floor(Date.now() / 1000);
-const cookiesOf = (answer: Response) =>
-  answer.headers
+const cookiesOf = (response: Response) =>
+  response.headers
     .getSetCookie()
     .map((line) => line.split(";")[0])
     .join("; ");
@@ -40,21 +40,21 @@ type Attempt = TokenParts & { readonly next?: string; readonly state?: string; r
 async function signIn({ next = "/runs", state, cookie, claims, ...parts }: Attempt = {}): Promise<Response> {
   const { address } = world.app;
   const begun = await fetch(`${address}/sign-in/begin?next=${encodeURIComponent(next)}`, { redirect: "manual" });
-  const asked = new URL(begun.headers.get("Location") ?? "").searchParams;
-  const token = await idToken({ ...parts, claims: { nonce: asked.get("nonce"), ...claims } });
+  const params = new URL(begun.headers.get("Location") ?? "").searchParams;
+  const token = await idToken({ ...parts, claims: { nonce: params.get("nonce"), ...claims } });
   const body = JSON.stringify({ access_token: "unused", token_type: "Bearer", id_token: token });
   issuer.answer("/token", (_request, response) => response.setHeader("Content-Type", "application/json").end(body));
   const init = { redirect: "manual", headers: { Cookie: cookie ?? cookiesOf(begun) } } as const;
-  return await fetch(`${address}/sign-in/callback?code=c&state=${state ?? asked.get("state")}`, init);
+  return await fetch(`${address}/sign-in/callback?code=c&state=${state ?? params.get("state")}`, init);
 }
 
 describe("signing in at a provider", () => {
   it("leads back to the page, with a cookie that scripts cannot read and that the sign-out ends", async () => {
-    const answer = await signIn({ next: "/runbooks/sealed-node?node=vault-1" });
-    const headers = { Cookie: cookiesOf(answer) };
+    const response = await signIn({ next: "/runbooks/sealed-node?node=vault-1" });
+    const headers = { Cookie: cookiesOf(response) };
 
-    expect(answer.headers.get("Location")).toBe(`${world.app.address}/runbooks/sealed-node?node=vault-1`);
-    expect(answer.headers.getSetCookie().at(-1)).toMatch(/HttpOnly; SameSite=Lax/u);
+    expect(response.headers.get("Location")).toBe(`${world.app.address}/runbooks/sealed-node?node=vault-1`);
+    expect(response.headers.getSetCookie().at(-1)).toMatch(/HttpOnly; SameSite=Lax/u);
     expect(await pageAt(world, "/sign-in", headers)).toContain("You are bob");
     await post(world, "/sign-in/end", {}, headers);
     expect(await pageAt(world, "/runs", headers)).toContain("it was signed out");
@@ -76,16 +76,16 @@ describe("signing in at a provider", () => {
     ["with another issuer's token", async () => ({ claims: { iss: "https://evil.example" } })],
     ["with a foreign signature", async () => ({ key: await makeKey("first") })],
   ])("is refused %s", async (_how, attempt) => {
-    const answer = await signIn(await attempt());
+    const response = await signIn(await attempt());
 
-    expect(answer.status).toBeGreaterThanOrEqual(400);
-    expect(cookiesOf(answer)).not.toContain("session");
+    expect(response.status).toBeGreaterThanOrEqual(400);
+    expect(cookiesOf(response)).not.toContain("session");
   });
 
   it("comes first when a terminal's link is opened", async () => {
-    const answer = await fetch(`${world.app.address}/sign-in/terminal/abc`, { redirect: "manual" });
+    const response = await fetch(`${world.app.address}/sign-in/terminal/abc`, { redirect: "manual" });
 
-    expect(answer.headers.get("Location")).toMatch(/\/sign-in\/begin\?next=%2Fsign-in%2Fterminal%2Fabc$/u);
+    expect(response.headers.get("Location")).toMatch(/\/sign-in\/begin\?next=%2Fsign-in%2Fterminal%2Fabc$/u);
   });
 
   it("makes a proxy's header count for nothing", async () => {
@@ -99,7 +99,7 @@ describe("the API", () => {
     ["an expired one", { exp: 1 }, 401],
     ["one for another client", { aud: "grafana" }, 401],
     ["one of a person without a role", { sub: "mallory" }, 403],
-  ])("answers %s with its status", async (_what, claims, status) => {
+  ])("responds to %s with its status", async (_what, claims, status) => {
     const headers = { Authorization: `Bearer ${await idToken({ claims })}` };
 
     expect((await fetch(`${world.app.address}/api/runs`, { headers })).status).toBe(status);

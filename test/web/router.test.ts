@@ -45,8 +45,8 @@ async function start(changes: Partial<WebOptions> & { runbook?: Runbook } = {}) 
   const server = await startHttpServer({ listen: "127.0.0.1:0", routers: [router] });
   servers.push(server);
   const get = async (path: string) => {
-    const answer = await fetch(server.address + path);
-    return { status: answer.status, headers: answer.headers, html: await answer.text() };
+    const response = await fetch(server.address + path);
+    return { status: response.status, headers: response.headers, html: await response.text() };
   };
   return { get, address: server.address };
 }
@@ -317,7 +317,7 @@ describe("what a run's page must say at three in the morning", () => {
     expect(text).toContain("not from the person who started the run or is in charge of it");
   });
 
-  it("asks the question with what may be answered", async () => {
+  it("shows the question with its possible answers", async () => {
     const text = await seenOf(asking);
     expect(text).toContain("Is the rack dark? Answer with one of dark, lit");
     expect(text).toContain("sealwatch answer R1 VALUE");
@@ -461,10 +461,13 @@ describe("every page", () => {
     expect(html).not.toMatch(/ (?:style|on\w+)=/u);
   });
 
-  it.each(["POST", "PUT", "DELETE", "PATCH"])("answers %s with 404: nothing can be changed here", async (method) => {
-    const { address } = await start({ runs: shownRuns(loaded(manual)) });
-    for (const path of paths) expect((await fetch(address + path, { method })).status).toBe(404);
-  });
+  it.each(["POST", "PUT", "DELETE", "PATCH"])(
+    "responds to %s with 404: nothing can be changed here",
+    async (method) => {
+      const { address } = await start({ runs: shownRuns(loaded(manual)) });
+      for (const path of paths) expect((await fetch(address + path, { method })).status).toBe(404);
+    },
+  );
 
   it("shows foreign text as text, wherever it comes from", async () => {
     const attack = fc

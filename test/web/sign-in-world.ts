@@ -154,7 +154,7 @@ export function gateOf(loaded: LoadedRun | undefined) {
 export async function abortOpenRuns({ app }: SignInWorld): Promise<void> {
   const by = { id: "alice", name: "alice", role: "responder", groups: [] } as const;
   for (const { run } of await app.core.runs.list({ open: true, limit: 100 })) {
-    await app.core.runs.ask({ type: "abort", runId: run.id, by, reason: "the test is over" });
+    await app.core.runs.request({ type: "abort", runId: run.id, by, reason: "the test is over" });
     await seeRun(app, run.id, "has ended", (loaded) => loaded.run.status === "finished");
   }
 }

@@ -38,7 +38,7 @@ type Content = {
   readonly colors?: readonly [Color, ...(readonly [from: number, color: Color])[]];
   /** Labels shown instead of values. */
   readonly valueLabels?: Readonly<Record<number, ValueLabel>>;
-  /** The runbook that answers a bad value. */
+  /** The runbook for a bad value. */
   readonly runbook?: string;
 };
 

@@ -15,7 +15,7 @@ type DatedDestination = {
   readonly intervalMs?: number;
   /** How long a listing is cached. */
   readonly refreshMs: number;
-  /** Asked at each use, because a reload replaces it. */
+  /** Called at each use, because a reload replaces it. */
   readonly verifier?: () => Verifier | undefined;
 };
 
@@ -25,7 +25,7 @@ export type OpenBackupAge = BackupAge & { readonly close: () => void };
 /** A listing continues after its caller gave up, so that a retry can use the result, but at most for this long. */
 const LISTING_TIMEOUT_MS = 120_000;
 
-/** A backup whose verification takes longer counts until it is found damaged, and the answer says so. */
+/** A backup whose verification takes longer counts until it is found damaged, and the result says so. */
 const VERIFICATION_WAIT_MS = 5000;
 
 /** If a backup is dated further in the future than this, a clock is wrong and its age is unknown. */

@@ -5,7 +5,7 @@ import type { HttpCalls, HttpRequest } from "../services.ts";
 
 export const CALL_OPTIONS = { section: "calls[]", connectMs: 5000 };
 
-/** Outputs are a few fields; a larger answer is a download or a mistake. */
+/** Outputs are a few fields; a larger response is a download or a mistake. */
 const MAX_BYTES = 1024 * 1024;
 
 /** Sends the HTTP requests of calls. */

@@ -29,7 +29,7 @@ export async function examineReadAccess(
   if (origin.kind === "none") return { origin, finding: { is: "unconfigured" } };
   const why = await whyUnreadable(entry, environment);
   if (why !== undefined) return { origin, finding: { is: "unreadable", why } };
-  return { origin, finding: await askCluster(cluster, needed, options) };
+  return { origin, finding: await checkTokenOnCluster(cluster, needed, options) };
 }
 
 function originOf(entry: Entry): TokenOrigin {
@@ -60,27 +60,27 @@ async function whyUnreadable(entry: Entry, environment: SecretEnvironment): Prom
   }
 }
 
-async function askCluster(
+async function checkTokenOnCluster(
   cluster: VaultCluster,
   needed: readonly PolicyRule[],
   options: CallOptions,
 ): Promise<ReadAccess["finding"]> {
   const active = await cluster.activeNode(options);
-  const answers = await orDenial(
+  const responses = await orDenial(
     Promise.all([
       active.read(ownNames, options),
       active.read(tokenLookupSelf, options),
       readHeldCapabilities(active, needed, { ...options, namespace: cluster.namespace }),
     ]),
   );
-  if (!(answers instanceof FailureError)) {
-    const [names, life, held] = answers;
+  if (!(responses instanceof FailureError)) {
+    const [names, life, held] = responses;
     const lacking = needed.filter((rule) => missingCapabilities(held, rule).length > 0);
     return { is: "valid", ...names, life, lacks: lacking.map(({ path }) => path) };
   }
   // A token without the `default` policy gets the same 403 as a dead one.
   if ((await orDenial(active.read(anyValidToken, options))) instanceof FailureError)
-    return { is: "refused", why: answers.message };
+    return { is: "refused", why: responses.message };
   const lacks = [tokenLookupSelf.path, ownCapabilities([]).path];
   return { is: "valid", accessor: "", policies: [], life: undefined, lacks };
 }

@@ -7,7 +7,7 @@ import type { VaultNode } from "../../vault/node.ts";
 import { defineAction, type ActionContext, type Precondition, type Probe } from "../action.ts";
 import { AUDIT_WRITES_MS, AUDIT_WRITES_POLICY, readAuditWrites, type AuditWrites } from "../shared/audit.ts";
 import { AUDITED_CALL_MS, auditedCall, orUnknown, refusedCall } from "../shared/calls.ts";
-import { readActive, readActivePreconditions, readPermittedIfAnswered } from "../shared/preconditions.ts";
+import { readActive, readActivePreconditions, readPermittedUnlessTimeout } from "../shared/preconditions.ts";
 import { readReplicationLinks } from "../shared/replication.ts";
 
 const NAME = "vault.audit-disable";
@@ -16,7 +16,7 @@ const NAME = "vault.audit-disable";
 const Device = z.string().regex(/^[\w-]+(?:\/[\w-]+)*\/?$/u, "the path of an audit device, like file/");
 
 /**
- * Vault answers a request only if at least one audit device has logged it, and STOPS SERVING if none can. So this never
+ * Vault serves a request only if at least one audit device has logged it, and STOPS SERVING if none can. So this never
  * disables the last device whose counter grows. The counter of a device with a full disk grows too, so the approvers
  * must check the logs themselves. On HashiCorp Vault this works while the device blocks, at 20 s per request.
  */
@@ -67,7 +67,7 @@ async function readFacts(context: ActionContext, active: VaultNode, device: stri
     readAuditWrites(context, active),
     readDeclared(context, active),
     readsAudited(context, active),
-    readPermittedIfAnswered(context, active, [call], NAME),
+    readPermittedUnlessTimeout(context, active, [call], NAME),
   ]);
   return [
     deviceFact(device, counted.devices.find(isCalled(device))),
@@ -134,7 +134,7 @@ async function readSharedFacts(
   return [{ name: "shared", ok: false, value: null, text }];
 }
 
-/** Vault answers a read only if at least one device has logged it. */
+/** Vault serves a read only if at least one device has logged it. */
 function writesFact(failure: FailureError | undefined): Precondition {
   const text =
     failure === undefined

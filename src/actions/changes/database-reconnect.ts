@@ -36,7 +36,7 @@ export const databaseReconnect = defineAction({
     try {
       await active.change(connectionReset(name), changeCall(context));
     } catch (error) {
-      // There is nothing to probe for after these: without a good answer, no login was seen.
+      // There is nothing to probe for after these: without a successful response, no login was seen.
       if (!(error instanceof FailureError) || !["server-error", "timeout"].includes(error.reason)) throw error;
       throw refusedCall(`cannot log in to the database of ${name.connection}: ${error.message}`);
     }
@@ -56,7 +56,7 @@ function verifiesFact({ mount, connection }: ConnectionName, found: DatabaseConn
   return { ...fact, text };
 }
 
-/** The answer is the proof, unless `verify_connection` was switched off meanwhile. */
+/** The response is the proof, unless `verify_connection` was switched off meanwhile. */
 async function evaluateResponse(context: ActionContext, name: ConnectionName, isAnswered: boolean): Promise<Probe> {
   const found = await readConnection(context, await readActive(context), name);
   if (found?.verifies !== true) return { verdict: "not-done", evidence: verifiesFact(name, found).text };

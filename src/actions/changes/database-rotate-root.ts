@@ -19,8 +19,9 @@ const GRANTS: readonly PolicyRule[] = [{ path: "database/rotate-root/*", capabil
 
 /**
  * Nothing that Vault lets a token read changes with the password. Only the database knows, and only a holder of the old
- * password can ask it. So a good answer ends the step, and without one people decide. A minted token works for one
- * request; its policy cannot name the connection, because Vault mints only with policies that exist already.
+ * password can test it. So a successful response completes the step, and without one people decide. A minted token
+ * works for one request; its policy cannot name the connection, because Vault mints only with policies that exist
+ * already.
  */
 export const databaseRotateRoot = defineAction({
   name: NAME,
@@ -51,7 +52,7 @@ export const databaseRotateRoot = defineAction({
     return { user: input.user };
   },
   withoutProof: () => "answer-suffices",
-  describeAnswer: () => ({ text: "Vault answered that it has set and stored a new password" }),
+  describeResponse: () => ({ text: "Vault answered that it has set and stored a new password" }),
   probe: async () => await Promise.resolve({ verdict: "unknown", evidence: "Vault does not show when it rotated" }),
   readWithinMs: SHARING_WITHIN_MS,
   verifyWithinMs: 10_000,

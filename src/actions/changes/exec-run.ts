@@ -61,7 +61,7 @@ export const execRun = defineAction({
   },
   withoutProof: (context, input) =>
     fillCommand(context, Input.parse(input)).verify === undefined ? "people-decide" : undefined,
-  describeAnswer: describeEnd,
+  describeResponse: describeEnd,
   verifyWithinMs: 60_000,
   performWithinMs: 600_000,
   probeTimeoutMs: 30_000,
@@ -118,10 +118,10 @@ function fillCommand(context: ActionContext, input: ExecInput): FilledCommand {
   const command = findCommand(context, input.name);
   const node = input.node === undefined ? undefined : cluster.node(input.node);
   const all = [...command.argv, ...(command.verify?.argv ?? [])];
-  const asksForNode = all.includes("{node}") || all.includes("{address}");
-  if (asksForNode && node === undefined)
+  const needsNode = all.includes("{node}") || all.includes("{address}");
+  if (needsNode && node === undefined)
     throw refusedCall(`cannot run ${command.name}: it needs a node; name one in the step's \`with\``);
-  if (!asksForNode && node !== undefined)
+  if (!needsNode && node !== undefined)
     throw refusedCall(
       `cannot run ${command.name} for ${node.name}: it takes no node; remove it from the step's \`with\``,
     );

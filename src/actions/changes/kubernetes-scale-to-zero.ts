@@ -14,7 +14,7 @@ import {
 } from "../shared/kubernetes/workload.ts";
 
 /**
- * Stops every node without asking Vault, so it works without a leader or a token. No action scales down to any other
+ * Stops every node without calling Vault, so it works without a leader or a token. No action scales down to any other
  * number: raft would go on counting the missing pods as voters.
  */
 export const kubernetesScaleToZero = defineAction({

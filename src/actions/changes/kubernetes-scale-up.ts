@@ -81,7 +81,7 @@ async function readNonVoters(context: ActionContext): Promise<Remembered> {
   return { ha, nonVoters: nonVoters.flatMap(({ name }) => ordinalOf(pods.get(name) ?? name, statefulSet) ?? []) };
 }
 
-/** No node can be asked while all are stopped, so each data claim is a voter unless it is remembered not to be. */
+/** No node can be queried while all are stopped, so each data claim is a voter unless it is remembered not to be. */
 function dataFact(ordinals: readonly number[], replicas: number, { ha, nonVoters }: Remembered): Precondition {
   const fact = { name: "quorum", value: [...ordinals] };
   if (ordinals.length === 0) return { ...fact, ok: true, text: "there is no data claim: every pod starts empty" };

@@ -36,7 +36,7 @@ const NO_LEADER: Precondition = {
 
 /**
  * Removes a dead member from raft, or with `running` a standby that is replaced. VAULT CHECKS NOTHING HERE: it also
- * removes healthy voters and the leader, and answers 204 for an unknown id. Every safeguard is in this file.
+ * removes healthy voters and the leader, and returns 204 for an unknown id. Every safeguard is in this file.
  */
 export const raftRemovePeer = defineAction({
   name: "vault.raft-remove-peer",

@@ -41,7 +41,7 @@ const action = defineAction({
   verifyWithinMs: 10_000,
 });
 
-/** Vault also answers 204 if no quota has this name. */
+/** Vault also returns 204 if no quota has this name. */
 export const rateLimitQuotaClear = pastSlowAudit(action);
 
 async function readFacts(context: ActionContext, active: VaultNode, name: string): Promise<readonly Precondition[]> {

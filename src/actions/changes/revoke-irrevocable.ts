@@ -21,7 +21,7 @@ const NAME = "vault.revoke-irrevocable";
 const REVOKE: PolicyRule = { path: "sys/leases/revoke", capabilities: ["update"] };
 
 const PERFORM_MS = 300_000;
-/** No further lease is begun after this time, so that the last answer arrives within the call's limit. */
+/** No further revocation starts after this time, so that the last response arrives within the call's limit. */
 const BEGIN_WITHIN_MS = 180_000;
 
 /**

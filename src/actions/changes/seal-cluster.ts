@@ -7,7 +7,7 @@ import type { VaultNode } from "../../vault/node.ts";
 import { defineAction, type ActionContext, type Precondition } from "../action.ts";
 import { AUDITED_CALL_MS, nodeRead, orUnknown, refusedCall } from "../shared/calls.ts";
 import { readNodeStates, type NodeReading } from "../shared/nodes.ts";
-import { readActive, readActivePreconditions, readPermittedIfAnswered } from "../shared/preconditions.ts";
+import { readActive, readActivePreconditions, readPermittedUnlessTimeout } from "../shared/preconditions.ts";
 import { RAFT_VIEW_POLICY } from "../shared/raft.ts";
 import { sealThroughBalancer } from "../shared/seal-through-balancer.ts";
 import {
@@ -26,7 +26,7 @@ const NAME = "vault.seal-cluster";
 /**
  * Seals every node at its own address, because `sys/seal` seals only one node and a standby takes over at once. On
  * OpenBao the standbys go first. Vault seals only the active node, so one leader after another is sealed until no
- * quorum is left. This does not depend on any answer that a blocked audit device can delay.
+ * quorum is left. This does not depend on any response that a blocked audit device can delay.
  */
 export const sealCluster = defineAction({
   name: NAME,
@@ -102,7 +102,7 @@ async function readFacts(context: ActionContext, active: VaultNode): Promise<rea
     readNodeStates(context).then(async (all) => ({ readings: all, topology: await readTopology(context, all) })),
     active.sealStatus(nodeRead(context)),
     context.cluster.product(nodeRead(context)),
-    readPermittedIfAnswered(context, active, [CALL], NAME),
+    readPermittedUnlessTimeout(context, active, [CALL], NAME),
   ]);
   return [nodesFact(readings), stopsFact(topology, product === "vault"), unsealFact(seal), permitted];
 }

@@ -15,7 +15,7 @@ const NAME = "vault.snapshot-save";
 type Input = { readonly name: string; readonly destination?: string | undefined };
 
 /**
- * Saves a raft snapshot completely or not at all. Vault answers 200 before it knows whether it can finish, so the
+ * Saves a raft snapshot completely or not at all. Vault returns 200 before it knows whether it can finish, so the
  * download is unpacked and its checksums are verified before the file gets its name.
  */
 export const snapshotSave = defineAction({
@@ -101,7 +101,7 @@ async function readFreeFact(
   return { name: "free", ok: held === undefined, value: held === undefined, text };
 }
 
-/** Asked once the stream is open: OpenBao's standby also sends a snapshot, of its own data, which may be old. */
+/** Read once the stream is open: OpenBao's standby also sends a snapshot, of its own data, which may be old. */
 async function readOrigin(context: ActionContext, active: VaultNode) {
   const { cluster } = context;
   const health = await unlessFailed(context, async () => await active.health(unauditedRead(context)));

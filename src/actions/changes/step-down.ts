@@ -9,7 +9,7 @@ import { leaderStepDown } from "../../vault/endpoints/health.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineAction, type ActionContext, type Precondition, type Probe } from "../action.ts";
 import { nodeRead, orUnknown, refusedCall, unlessFailed } from "../shared/calls.ts";
-import { askWhoLeads, leadersOf, readClockAhead } from "../shared/nodes.ts";
+import { readLeaderReports, leadersOf, readClockAhead } from "../shared/nodes.ts";
 import {
   readActive,
   readActivePreconditions,
@@ -28,7 +28,7 @@ const NAME = "vault.step-down";
 const CLOCK_DOUBT_MS = 2000;
 
 /**
- * Vault also answers 204 if there is nothing to hand over, and the node may lead again after 10 s. So the proof is the
+ * Vault also returns 204 if there is nothing to hand over, and the node may lead again after 10 s. So the proof is the
  * time at which the current leader became active.
  */
 export const stepDown = defineAction({
@@ -67,7 +67,7 @@ export const stepDown = defineAction({
     context.cluster.node(node);
     return await orUnknown(context, async () => await probeLeader(context, node, at));
   },
-  // OpenBao answers at once, but steps down only when its requests in flight have ended, which it limits to 90 s.
+  // OpenBao responds at once, but steps down only when its requests in flight have finished, which it limits to 90 s.
   verifyWithinMs: 120_000,
 });
 
@@ -175,7 +175,7 @@ async function readBehind(
     .map(({ name }) => name);
 }
 
-/** A member that is not configured cannot be asked, and counts as behind. */
+/** A member that is not configured cannot be queried, and counts as behind. */
 async function readApplied(context: ActionContext, name: string): Promise<number | undefined> {
   const node = context.cluster.nodes.find((each) => each.name === name);
   return (await unlessFailed(context, async () => await node?.leader(nodeRead(context))))?.raftAppliedIndex;
@@ -189,11 +189,11 @@ type LatestLeader = {
 };
 
 /**
- * Asks every node for `sys/leader`, and converts the latest leader's active time to our clock. Needs no token.
+ * Reads `sys/leader` on every node, and converts the latest leader's active time to our clock. Needs no token.
  * Undefined if no node is active.
  */
 async function readLatestLeader(context: ActionContext): Promise<LatestLeader | undefined> {
-  const [latest] = leadersOf(await askWhoLeads(context));
+  const [latest] = leadersOf(await readLeaderReports(context));
   if (latest === undefined) return undefined;
   const { node } = latest;
   const activeMs = leadsSince(latest);

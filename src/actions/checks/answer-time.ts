@@ -1,12 +1,12 @@
 import { z } from "zod";
 import { SLOW_REQUEST_MS } from "../../diagnosis/limits.ts";
 import { defineCheck } from "../action.ts";
-import { ANSWER_TIME_POLICY, timeAnswers, type AnswerOutcome, type TimedNode } from "../shared/audit.ts";
+import { RESPONSE_TIME_POLICY, measureResponseTimes, type ReadOutcome, type TimedNode } from "../shared/audit.ts";
 
 const Outcome = z.enum(["answered", "refused", "hung", "failed", "sealed", "silent"]);
 
 /**
- * Times `sys/health`, which is not audited, and a small authenticated read, which is. If health answers while the read
+ * Times `sys/health`, which is not audited, and a small authenticated read, which is. If health responds while the read
  * hangs or fails, an audit device is probably broken. OpenBao's standbys serve such reads themselves and have their own
  * audit files.
  */
@@ -58,9 +58,11 @@ export const answerTime = defineCheck({
       : result.fast
         ? `${result.node} answers a read in ${result.answer_ms} ms.`
         : `Read on ${result.node}: ${result.outcome} after ${result.answer_ms} ms.`,
-  policy: ANSWER_TIME_POLICY,
+  policy: RESPONSE_TIME_POLICY,
   read: async (context, { reads }) => {
-    const nodes = await Promise.all(context.cluster.nodes.map(async (node) => await timeAnswers(context, node, reads)));
+    const nodes = await Promise.all(
+      context.cluster.nodes.map(async (node) => await measureResponseTimes(context, node, reads)),
+    );
     const active = nodes.find((each) => each.active) ?? NO_ACTIVE_NODE;
     const own = nodes.filter(({ forwards }) => forwards !== true);
     const { node, outcome, health_ms, answer_ms } = active;
@@ -80,7 +82,7 @@ export const answerTime = defineCheck({
   },
 });
 
-function named(nodes: readonly TimedNode[], ...outcomes: readonly AnswerOutcome[]): string[] {
+function named(nodes: readonly TimedNode[], ...outcomes: readonly ReadOutcome[]): string[] {
   return nodes.filter(({ outcome }) => outcomes.includes(outcome)).map(({ node }) => node);
 }
 

@@ -5,7 +5,7 @@ import { AUDIT_WRITES_MS, AUDIT_WRITES_POLICY, readAuditWrites } from "../shared
 import { nodeRead } from "../shared/calls.ts";
 
 /**
- * Finds the blocked audit device from the leader's counters. Fails on OpenBao, which answers nothing while a device
+ * Finds the blocked audit device from the leader's counters. Fails on OpenBao, which does not respond while a device
  * blocks.
  */
 export const auditWrites = defineCheck({

@@ -45,9 +45,9 @@ export const clocks = defineCheck({
   read: async (context) => {
     const read = await Promise.all(
       context.cluster.nodes.map(async (node) => {
-        const askedAt = context.clock.now();
+        const requestedAt = context.clock.now();
         const { health } = await readNodeState(context, node);
-        const middle = (askedAt + context.clock.now()) / 2;
+        const middle = (requestedAt + context.clock.now()) / 2;
         return {
           name: node.name,
           aheadMs: (health?.serverTimeSeconds ?? Number.NaN) * 1000 + HALF_A_SECOND_MS - middle,

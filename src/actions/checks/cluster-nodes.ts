@@ -15,9 +15,9 @@ import { readTopology } from "../shared/topology.ts";
 const Names = z.array(z.string());
 
 /**
- * Counts the configured nodes by state, and says what that means for the quorum. Needs no token, and works when no
- * node answers. Operators wait for "all unreachable" BEFORE THEY TOUCH THE SERVERS' DATA. So this fails with `refused`
- * if all nodes are unreachable but some show signs of life.
+ * Counts the configured nodes by state, and says what that means for the quorum. Needs no token, and works when no node
+ * responds. Operators wait for "all unreachable" BEFORE THEY TOUCH THE SERVERS' DATA. So this fails with `refused` if
+ * all nodes are unreachable but some show signs of life.
  */
 export const clusterNodes = defineCheck({
   name: "vault.cluster-nodes",

@@ -4,7 +4,7 @@ import { defineCheck, type ActionContext } from "../action.ts";
 import { listed, naming } from "../sentence.ts";
 import { requiredService } from "../services.ts";
 import { nodeRead } from "../shared/calls.ts";
-import { askWhoLeads, namedBy, type SeenNode } from "../shared/nodes.ts";
+import { readLeaderReports, namedBy, type SeenNode } from "../shared/nodes.ts";
 import { MEMBERS_POLICY } from "../shared/raft.ts";
 
 const Names = z.array(z.string());
@@ -52,7 +52,7 @@ export const clusterPorts = defineCheck({
       lack: "this sealwatch process cannot open connections",
       advice: "try them by hand",
     });
-    const reports = await askWhoLeads(context);
+    const reports = await readLeaderReports(context);
     const addresses = await readAddresses(context, reports);
     const tried = await Promise.all(
       addresses.map(async ({ name, address }) => {

@@ -19,13 +19,13 @@ export const clusterRemedy = defineCheck({
   output: z.object({ objection: z.string().describe("Why it would do harm now; empty if nothing speaks against it.") }),
   sentence: ({ objection }, { kind }) => objection || `No known problem forbids this ${kind}.`,
   policy: DIAGNOSIS_POLICY,
-  read: async ({ cluster, services, signal }, asked) => {
-    if (isAlwaysAllowed(asked)) return { objection: "" };
+  read: async ({ cluster, services, signal }, input) => {
+    if (isAlwaysAllowed(input)) return { objection: "" };
     const diagnose = requiredService(services.diagnose, {
       task: "say whether a remedy is safe",
       lack: "this sealwatch process does not diagnose",
       advice: "run sealwatch status",
     });
-    return { objection: objectToInstruction(await diagnose(cluster, { signal }), asked) ?? "" };
+    return { objection: objectToInstruction(await diagnose(cluster, { signal }), input) ?? "" };
   },
 });

@@ -15,7 +15,7 @@ const SUPERUSERS = new Set(["postgres", "root", "sa", "sys", "system", "admin", 
 
 const Paths = z.array(z.string());
 
-/** Reads Vault's settings only, and never asks the database. It gives neither the URL nor any part of it. */
+/** Reads Vault's settings only, and never contacts the database. It returns neither the URL nor any part of it. */
 export const databaseConnectionCheck = defineCheck({
   name: "vault.database-connection",
   summary: "Read a database connection, and what shares its user",

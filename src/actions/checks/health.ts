@@ -3,9 +3,9 @@ import type { SysHealth } from "../../vault/endpoints/health.ts";
 import { defineCheck } from "../action.ts";
 import { readNodeState } from "../shared/nodes.ts";
 
-const NO_ANSWER = { status_code: 0, initialized: false, sealed: false, standby: false, removed: false, version: "" };
+const NO_RESPONSE = { status_code: 0, initialized: false, sealed: false, standby: false, removed: false, version: "" };
 
-/** A node that does not answer is a result, not a failure. */
+/** A node that does not respond is a result, not a failure. */
 export const health = defineCheck({
   name: "vault.health",
   summary: "Read a node's health",
@@ -39,7 +39,7 @@ export const health = defineCheck({
 });
 
 function describe(health: SysHealth | undefined) {
-  if (health === undefined) return NO_ANSWER;
+  if (health === undefined) return NO_RESPONSE;
   return {
     status_code: health.statusCode,
     initialized: health.initialized,

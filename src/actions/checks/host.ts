@@ -18,9 +18,9 @@ const LIMITS = { disk: 90, memory: 95, cpu: 90, iowait: 20 } as const;
 const NEAR = 2 / 3;
 
 /**
- * Reads disk and memory use of each unsealed node, and its CPU use over two seconds. OpenBao's standbys also answer
- * without a leader; Vault's do not. A node that does not answer is listed in `untold_names`. The check fails only if no
- * node answers and the token was denied.
+ * Reads disk and memory use of each unsealed node, and its CPU use over two seconds. OpenBao's standbys also respond
+ * without a leader; Vault's do not. A node that does not respond is listed in `untold_names`. The check fails only if
+ * no node responds and the token was denied.
  */
 export const host = defineCheck({
   name: "vault.host",

@@ -12,7 +12,7 @@ import {
 
 const SHOWN_MOUNTS = 10;
 
-/** Vault answers from memory, so this is cheap. It sees only the namespace of sealwatch's token. */
+/** Vault responds from memory, so this is cheap. It sees only the namespace of sealwatch's token. */
 export const irrevocableLeases = defineCheck({
   name: "vault.irrevocable-leases",
   summary: "Read why a mount's leases are irrevocable",

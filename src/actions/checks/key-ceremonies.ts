@@ -23,11 +23,12 @@ export const keyCeremonies = defineCheck({
   policy: CEREMONY_POLICY,
   read: async (context) => {
     const active = await context.cluster.activeNode(nodeRead(context));
-    const [{ ok, text }, answers] = await Promise.all([
+    const [{ ok, text }, states] = await Promise.all([
       readCeremonyPrecondition(context, active),
-      Promise.all(context.cluster.nodes.map(async (node) => await askNode(context, node))),
+      Promise.all(context.cluster.nodes.map(async (node) => await readMigrationState(context, node))),
     ]);
-    const names = (wanted: Answer["is"]): string[] => answers.filter(({ is }) => is === wanted).map(({ name }) => name);
+    const names = (wanted: NodeMigrationState["is"]): string[] =>
+      states.filter(({ is }) => is === wanted).map(({ name }) => name);
     const migrating = names("migrating");
     const silent = names("silent");
     const findings = [
@@ -39,9 +40,9 @@ export const keyCeremonies = defineCheck({
   },
 });
 
-type Answer = { readonly name: string; readonly is: "migrating" | "settled" | "silent" };
+type NodeMigrationState = { readonly name: string; readonly is: "migrating" | "settled" | "silent" };
 
-async function askNode(context: ActionContext, node: VaultNode): Promise<Answer> {
+async function readMigrationState(context: ActionContext, node: VaultNode): Promise<NodeMigrationState> {
   const said = await unlessFailed(context, async () => await node.sealStatus(nodeRead(context)));
   if (said === undefined) return { name: node.name, is: "silent" };
   return { name: node.name, is: said.migration ? "migrating" : "settled" };

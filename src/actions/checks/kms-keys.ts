@@ -5,7 +5,7 @@ import { KEY_CONDITIONS, OWN_VIEW } from "../../lib/key-condition.ts";
 import { defineCheck } from "../action.ts";
 import { ended } from "../sentence.ts";
 
-/** Asks the key services now. Does not call the cluster, so it also answers when every node is sealed or gone. */
+/** Queries each KMS now. Does not call the cluster, so it also works when every node is sealed or gone. */
 export const kmsKeys = defineCheck({
   name: "kms.keys",
   summary: "Ask the KMS about the auto-unseal keys",
@@ -35,7 +35,7 @@ export const kmsKeys = defineCheck({
   // Longer than the key services get, so that one that hangs is `unreachable` and does not fail the step.
   readWithinMs: 30_000,
   read: async ({ cluster, services, signal }) => {
-    const reports = (await services.keyServices?.ask(cluster.name, { signal })) ?? [];
+    const reports = (await services.keyServices?.request(cluster.name, { signal })) ?? [];
     const sorted = reports.toSorted(worstFirst);
     const [worst] = sorted;
     if (worst === undefined) {

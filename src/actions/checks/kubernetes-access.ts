@@ -5,7 +5,7 @@ import { defineCheck } from "../action.ts";
 import { ended } from "../sentence.ts";
 
 /** An emergency must not wait for an API server that is away. */
-const ANSWER_MS = 4000;
+const TIMEOUT_MS = 4000;
 
 /** Never fails, so that one runbook serves clusters with and without Kubernetes. */
 export const kubernetesAccess = defineCheck({
@@ -31,7 +31,7 @@ export const kubernetesAccess = defineCheck({
     const { namespace, statefulSet, readOnly } = workload.settings;
     const place = { configured: true, namespace, stateful_set: statefulSet };
     try {
-      await workload.statefulSet({ signal, timeoutMs: ANSWER_MS });
+      await workload.statefulSet({ signal, timeoutMs: TIMEOUT_MS });
     } catch (error) {
       if (signal.aborted || !(error instanceof FailureError)) throw error;
       return { ...place, ...unable, summary: `sealwatch ${error.message}` };

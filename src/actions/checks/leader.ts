@@ -3,11 +3,11 @@ import { disputeFailure } from "../../lib/cluster-id.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { claimsLead } from "../../lib/leadership.ts";
 import { defineCheck } from "../action.ts";
-import { askWhoLeads, isForeign, leadersOf, type SeenNode } from "../shared/nodes.ts";
+import { readLeaderReports, isForeign, leadersOf, type SeenNode } from "../shared/nodes.ts";
 
 /**
  * A node counts as leader only if it says so itself and belongs to our cluster. Fails with `wrong-cluster` if our nodes
- * answer but only another cluster's node leads, or if it is unclear which of several clusters is ours.
+ * respond but only another cluster's node leads, or if it is unclear which of several clusters is ours.
  */
 export const leader = defineCheck({
   name: "vault.leader",
@@ -39,7 +39,7 @@ export const leader = defineCheck({
   },
   policy: [],
   read: async (context) => {
-    const reports = await askWhoLeads(context);
+    const reports = await readLeaderReports(context);
     const claims = leadersOf(reports);
     const [active] = claims;
     if (active?.view.kin === "disputed") throw new FailureError(disputeFailure(context.cluster.name, reports));
@@ -65,7 +65,7 @@ export const leader = defineCheck({
 });
 
 /**
- * If every answering node belongs to another cluster, ours was rebuilt or restored from the wrong snapshot;
+ * If every responding node belongs to another cluster, ours was rebuilt or restored from the wrong snapshot;
  * `vault.identity` has the details. NO CALL OR COMMAND MAY GO TO SUCH A NODE, so neither value is usable as a name or
  * an address.
  */

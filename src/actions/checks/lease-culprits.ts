@@ -101,7 +101,7 @@ async function searchQuickly(context: ActionContext): Promise<Search> {
   const { clock, cluster, signal } = context;
   const startedAt = clock.now();
   const node = await cluster.activeNode(nodeRead(context));
-  let askedAt: Timestamp | undefined;
+  let requestedAt: Timestamp | undefined;
   const search: Search = await searchLeases({
     ...LIMITS,
     node,
@@ -110,8 +110,8 @@ async function searchQuickly(context: ActionContext): Promise<Search> {
     readTotal: async () => await readLeaseTotal(context, node),
     before: async () => {
       const now = clock.now();
-      if (now - (askedAt ?? now) >= SLOW_LIST_MS) return "slow";
-      askedAt = now;
+      if (now - (requestedAt ?? now) >= SLOW_LIST_MS) return "slow";
+      requestedAt = now;
       return now - startedAt >= MAX_MS ? "time" : undefined;
     },
   });

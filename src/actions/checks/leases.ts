@@ -12,7 +12,8 @@ const SAMPLE = 10;
 
 /**
  * Lists one level of leases on the active node. EXPENSIVE: storage walks every lease below the prefix, and the whole
- * answer goes into the audit log. Name a role rather than a mount, and do not poll. At most 5 MB of the answer is read.
+ * response goes into the audit log. Name a role rather than a mount, and do not poll. At most 5 MB of the response is
+ * read.
  */
 export const leases = defineCheck({
   name: "vault.leases",

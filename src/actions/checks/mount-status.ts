@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { askMount } from "../../diagnosis/clients/ask-mount.ts";
+import { probeMount } from "../../diagnosis/clients/probe-mount.ts";
 import { describeExpiry } from "../../diagnosis/clients/expiry.ts";
 import { readPkiMount } from "../../diagnosis/clients/pki.ts";
 import { formatMinute } from "../../lib/iso-time.ts";
@@ -32,7 +32,7 @@ const Output = z.object({
 });
 
 type Status = Partial<z.infer<typeof Output>>;
-type Asking = { readonly context: ActionContext; readonly active: VaultNode; readonly mount: Mount };
+type MountQuery = { readonly context: ActionContext; readonly active: VaultNode; readonly mount: Mount };
 
 const NOTHING = { type: "", accessor: "", cause: "", finding: "", backend: "", connection: "" } as const;
 const MOST_CONNECTIONS = 3;
@@ -61,20 +61,20 @@ export const mountStatus = defineCheck({
     if (mount === "unread") return { ...blank, unchecked: ["sys/mounts"] };
     if (mount === "none") return { ...blank, cause: "not-mounted" as const, finding: `Nothing is mounted at ${path}.` };
     const known = { ...blank, mount: mount.path, type: mount.type ?? "", accessor: mount.accessor };
-    const fault = await unlessFailed(context, async () => await askMount(active, mount.path, nodeRead(context)));
+    const fault = await unlessFailed(context, async () => await probeMount(active, mount.path, nodeRead(context)));
     if (fault === undefined) return { ...known, ...(await statusByType({ context, active, mount })) };
     return { ...known, cause: fault.kind, finding: `${mount.path} fails: ${fault.says}.` };
   },
 });
 
-async function statusByType(asking: Asking): Promise<Status> {
-  const { type = "" } = asking.mount;
-  if (type === "pki") return await pkiStatus(asking);
-  if (type === "database") return await databaseStatus(asking);
-  if (!/(?:^|\/)auth\//u.test(asking.mount.path)) return {};
+async function statusByType(query: MountQuery): Promise<Status> {
+  const { type = "" } = query.mount;
+  if (type === "pki") return await pkiStatus(query);
+  if (type === "database") return await databaseStatus(query);
+  if (!/(?:^|\/)auth\//u.test(query.mount.path)) return {};
   const [backend, lockout] = await Promise.all([
-    ["kubernetes", "ldap", "jwt", "oidc"].includes(type) ? backendStatus(asking) : undefined,
-    ["approle", "ldap", "userpass"].includes(type) ? lockoutStatus(asking) : undefined,
+    ["kubernetes", "ldap", "jwt", "oidc"].includes(type) ? backendStatus(query) : undefined,
+    ["approle", "ldap", "userpass"].includes(type) ? lockoutStatus(query) : undefined,
   ]);
   return { ...lockout, ...backend, unchecked: [backend, lockout].flatMap((each) => each?.unchecked ?? []) };
 }
@@ -84,7 +84,7 @@ async function orUnchecked(context: ActionContext, path: string, read: () => Pro
   return (await unlessFailed(context, read, ["denied", "timeout"])) ?? { unchecked: [path] };
 }
 
-async function pkiStatus({ context, active, mount: { path } }: Asking): Promise<Status> {
+async function pkiStatus({ context, active, mount: { path } }: MountQuery): Promise<Status> {
   const { expiries, gap } = await readPkiMount({ node: active, mount: path, call: nodeRead(context) });
   const now = context.clock.now();
   const unchecked = gap === undefined ? [] : [`${path}roles`];
@@ -98,7 +98,7 @@ async function pkiStatus({ context, active, mount: { path } }: Asking): Promise<
   return { cause: first.kind === "crl" ? "crl" : "issuer", finding: `The ${describeExpiry(first, now)}.`, unchecked };
 }
 
-async function databaseStatus({ context, active, mount: { path } }: Asking): Promise<Status> {
+async function databaseStatus({ context, active, mount: { path } }: MountQuery): Promise<Status> {
   return await orUnchecked(context, `${path}config`, async () => {
     const mount = path.slice(0, -1);
     const names = await active.read(databaseNames(mount, "config"), nodeRead(context));
@@ -114,7 +114,7 @@ async function databaseStatus({ context, active, mount: { path } }: Asking): Pro
   });
 }
 
-async function backendStatus({ context, active, mount: { path } }: Asking): Promise<Status> {
+async function backendStatus({ context, active, mount: { path } }: MountQuery): Promise<Status> {
   return await orUnchecked(context, `${path}config`, async () => {
     const { hosts = [], trustedUntil = Infinity } =
       (await ifThere(active.read(authBackend(path), nodeRead(context)))) ?? {};
@@ -125,7 +125,7 @@ async function backendStatus({ context, active, mount: { path } }: Asking): Prom
   });
 }
 
-async function lockoutStatus({ context, active, mount }: Asking): Promise<Status> {
+async function lockoutStatus({ context, active, mount }: MountQuery): Promise<Status> {
   return await orUnchecked(context, sysLockedUsers.path, async () => {
     const locked = await ifThere(active.read(sysLockedUsers, nodeRead(context)));
     const users = locked?.find(({ accessor }) => accessor === mount.accessor)?.users ?? 0;

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { isCoreMount } from "../../diagnosis/clients/ask-mount.ts";
+import { isCoreMount } from "../../diagnosis/clients/probe-mount.ts";
 import { defineCheck } from "../action.ts";
 import { counted } from "../sentence.ts";
 import { ALL_MOUNTS_POLICY, ALL_MOUNTS_WITHIN_MS, notChecked, readAllMounts } from "../shared/all-mounts.ts";

@@ -11,9 +11,9 @@ import { workloadOf } from "../shared/kubernetes/workload.ts";
  * Time limit per node. It is short so that a hanging node does not delay the news that another one is open: polled
  * every second, an unsealed node is noticed within four.
  */
-const ANSWER_MS = 1500;
+const TIMEOUT_MS = 1500;
 
-type Answer = { readonly name: string; readonly is: Extract<NodeState, "unsealed" | "sealed" | "unreachable"> };
+type NodeSealState = { readonly name: string; readonly is: Extract<NodeState, "unsealed" | "sealed" | "unreachable"> };
 
 /**
  * Guards a cluster that was sealed on purpose, and is meant to be polled. Any unsealed node counts, leader or not,
@@ -51,32 +51,33 @@ export const openNodes = defineCheck({
   policy: [],
   kubernetes: [PERMISSIONS.getStatefulSet],
   read: async (context, { scaled_to_zero: isScaledToZero }) => {
-    const [answers, replicas] = await Promise.all([
-      Promise.all(context.cluster.nodes.map(async (node) => await ask(context, node))),
-      isScaledToZero ? askForReplicas(context) : 0,
+    const [states, replicas] = await Promise.all([
+      Promise.all(context.cluster.nodes.map(async (node) => await readSealState(context, node))),
+      isScaledToZero ? readReplicas(context) : 0,
     ]);
-    const names = (is: Answer["is"]): string[] => answers.filter((answer) => answer.is === is).map(({ name }) => name);
+    const names = (is: NodeSealState["is"]): string[] =>
+      states.filter((state) => state.is === is).map(({ name }) => name);
     return {
       open: names("unsealed").length > 0,
       open_nodes: names("unsealed"),
       shut: names("sealed").length,
       silent: names("unreachable").length,
       silent_nodes: names("unreachable"),
-      expected: answers.length,
+      expected: states.length,
       scaled_up: replicas !== undefined && replicas > 0,
       scale_unknown: replicas === undefined,
     };
   },
 });
 
-async function ask({ signal }: ActionContext, node: VaultNode): Promise<Answer> {
-  const said = await unlessFailed({ signal }, async () => await node.sealStatus({ signal, timeoutMs: ANSWER_MS }));
+async function readSealState({ signal }: ActionContext, node: VaultNode): Promise<NodeSealState> {
+  const said = await unlessFailed({ signal }, async () => await node.sealStatus({ signal, timeoutMs: TIMEOUT_MS }));
   if (said === undefined) return { name: node.name, is: "unreachable" };
   return { name: node.name, is: said.sealed || !said.initialized ? "sealed" : "unsealed" };
 }
 
 /** An API server that is away must not hide what the nodes say. */
-async function askForReplicas(context: ActionContext): Promise<number | undefined> {
-  const options = { signal: context.signal, timeoutMs: ANSWER_MS };
+async function readReplicas(context: ActionContext): Promise<number | undefined> {
+  const options = { signal: context.signal, timeoutMs: TIMEOUT_MS };
   return (await unlessFailed(context, async () => await workloadOf(context).statefulSet(options)))?.replicas;
 }

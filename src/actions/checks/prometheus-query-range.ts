@@ -174,7 +174,7 @@ function describeLabels(labels: Series["labels"]): string {
   return text.length > MAX_LABEL_LENGTH ? `${text.slice(0, MAX_LABEL_LENGTH)}…` : text;
 }
 
-/** Limits the JSON of all series in one answer, because a run stores every answer in its timeline. */
+/** Limits the JSON of all series in one result, because a run stores every result in its timeline. */
 const MAX_BYTES = 3600;
 
 /** A series as it is stored: its values in order, and the steps that have none. */

@@ -7,7 +7,7 @@ import { memberNames } from "../shared/raft.ts";
 const Names = z.array(z.string());
 
 /**
- * Reads only raft's configuration from the active node, so it works when autopilot does not answer, and needs one line
+ * Reads only raft's configuration from the active node, so it works when autopilot does not respond, and needs one line
  * of policy. `vault.raft-peers` adds the members' health.
  */
 export const raftConfiguration = defineCheck({

@@ -157,10 +157,10 @@ function describeMember(peer: RaftMember) {
     peer_voter: peer.voter,
     peer_healthy: peer.autopilotHealthy ?? false,
     peer_heard: peer.heardLately,
-    peer_answers: answers(peer),
+    peer_answers: isResponding(peer),
   };
 }
 
-function answers({ state }: RaftMember): boolean {
+function isResponding({ state }: RaftMember): boolean {
   return state === "unsealed" || state === "sealed" || state === "unknown";
 }

@@ -2,7 +2,7 @@ import { z } from "zod";
 import { defineCheck } from "../action.ts";
 import { describePeers, readReplicationLinks } from "../shared/replication.ts";
 
-/** Covers both kinds of replication, and also answers while the cluster is down. */
+/** Covers both kinds of replication, and also works while the cluster is down. */
 export const replicationPeers = defineCheck({
   name: "vault.replication-peers",
   summary: "Find the clusters that replicate with this one",

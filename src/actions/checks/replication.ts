@@ -5,7 +5,7 @@ import { defineCheck } from "../action.ts";
 import { naming } from "../sentence.ts";
 import { nodeRead } from "../shared/calls.ts";
 
-/** The answers are read as HashiCorp documents them: no test has asked a real Vault Enterprise. Needs no token. */
+/** The responses are parsed as HashiCorp documents them: no test has run against a real Vault Enterprise. Needs no token. */
 export const replication = defineCheck({
   name: "vault.replication",
   summary: "Read the replication of Vault Enterprise",

@@ -19,8 +19,8 @@ const OUTPUT_STATES: Partial<Record<NodeState, string>> = { standby: "unsealed",
 const SILENT = { state: "silent", cluster_id: "", index: 0, threshold: 0, progress: 0, unfit: "" };
 
 /**
- * Follows the node that a snapshot is restored into: empty, a throw-away cluster, sealed, the old cluster. It reports
- * whatever cluster id the node has, sends no token, and never makes that id the known one. A node that does not answer
+ * Tracks the node that a snapshot is restored into: empty, a throw-away cluster, sealed, the old cluster. It reports
+ * whatever cluster id the node has, sends no token, and never makes that id the known one. A node that does not respond
  * is a result.
  */
 export const restoreTarget = defineCheck({

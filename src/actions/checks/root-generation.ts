@@ -68,14 +68,14 @@ function describe({ started, nonce, progress, required, pgpFingerprint }: RootAt
 async function findUnclosed(context: ActionContext): Promise<string[]> {
   const names = await Promise.all(
     context.cluster.nodes.map(async (node) => {
-      const ask = async () => await readUnlessRefused(context, node, rootAttempt.withoutToken);
-      return (await unlessFailed(context, ask)) === "refused" ? [] : [node.name];
+      const readStatus = async () => await readUnlessRefused(context, node, rootAttempt.withoutToken);
+      return (await unlessFailed(context, readStatus)) === "refused" ? [] : [node.name];
     }),
   );
   return names.flat();
 }
 
-/** Vault refuses with 403. OpenBao answers 405 where a path is switched off, and 404 where its version lacks it. */
+/** Vault refuses with 403. OpenBao returns 405 where a path is switched off, and 404 where its version lacks it. */
 async function readUnlessRefused(
   context: ActionContext,
   node: VaultNode,

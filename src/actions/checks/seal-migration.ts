@@ -25,9 +25,9 @@ const STAGE_LABELS: Readonly<Record<Stage, string>> = {
 const Names = z.array(z.string());
 
 /**
- * Follows a migration between Shamir and auto-unseal. A node reports the seal of its configuration, and `migration`
+ * Tracks a migration between Shamir and auto-unseal. A node reports the seal of its configuration, and `migration`
  * while the storage has another. The first such node that leads migrates the storage, for all nodes at once. Without a
- * leader the check still answers, and needs no token.
+ * leader the check still works, and needs no token.
  */
 export const sealMigration = defineCheck({
   name: "vault.seal-migration",
@@ -86,7 +86,7 @@ export const sealMigration = defineCheck({
     const migrated = seals.some((seal) => isNew(seal) && !seal.migration);
     const nodes = reported.map((each) => ({ ...each, stage: stageOf(each, isNew, migrated) }));
     const unknown = nodes.filter(({ isUnsealed, stage }) => isUnsealed && stage === "away");
-    const asked = nodes.find(({ name }) => name === node);
+    const requested = nodes.find(({ name }) => name === node);
     return {
       migrated,
       ...describeStages(nodes, active?.name),
@@ -95,9 +95,9 @@ export const sealMigration = defineCheck({
       lost_names: reported.filter(({ name, isUnsealed }) => name !== node && !isUnsealed).map(({ name }) => name),
       failed_names: reported.filter(({ hasFailed }) => hasFailed).map(({ name }) => name),
       single: readings.length === 1,
-      stage: asked?.stage ?? ("" as const),
+      stage: requested?.stage ?? ("" as const),
       address,
-      progress: asked?.seal?.progress ?? 0,
+      progress: requested?.seal?.progress ?? 0,
       at_seconds: Math.floor(context.clock.now() / 1000),
     };
   },
@@ -113,7 +113,7 @@ type ReportedSeal = {
   readonly hasFailed?: boolean;
 };
 
-/** A node without data, or of another cluster, is not asked: its seal says nothing about this cluster's storage. */
+/** A node without data, or of another cluster, is not queried: its seal says nothing about this cluster's storage. */
 async function readSeal(context: ActionContext, reading: NodeReading): Promise<ReportedSeal> {
   const { node, state } = reading;
   const known = { name: node.name, reading, isUnsealed: state === "unsealed" };

@@ -55,7 +55,7 @@ export const readAccess = defineCheck({
       "short-lived": `sealwatch's token ${lifetime} unless an agent renews it.`,
     }[state];
   },
-  // It asks only what the `default` policy allows, and reports a token that lacks even that.
+  // It requests only what the `default` policy allows, and reports a token that lacks even that.
   policy: [],
   read: async (context) => {
     const { cluster, services } = context;

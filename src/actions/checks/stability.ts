@@ -5,7 +5,7 @@ import { FailureError } from "../../lib/failure.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
 import { counted, inTime } from "../sentence.ts";
 import { pause } from "../shared/calls.ts";
-import { askWhoLeads, isForeign, leadersOf, namedBy, type SeenNode } from "../shared/nodes.ts";
+import { readLeaderReports, isForeign, leadersOf, namedBy, type SeenNode } from "../shared/nodes.ts";
 
 const Names = z.array(z.string());
 const Time = z.coerce.date().transform((time) => time.getTime());
@@ -16,9 +16,9 @@ const EVERY_MS = 2500;
 const SHORTEST_MS = 500;
 
 /**
- * Asks all nodes who leads, three times in five seconds. One look cannot tell a stable leader from an election, or from
- * a leader that keeps losing and regaining the lead; comparing the active times can. Needs no token. Fails with
- * `rate-limited` if a rate limit hides the leader's active time.
+ * Polls all nodes for the leader, three times in five seconds. One poll cannot distinguish a stable leader from an
+ * election, or from a leader that keeps losing and regaining leadership; comparing the active times can. Needs no
+ * token. Fails with `rate-limited` if a rate limit hides the leader's active time.
  */
 export const stability = defineCheck({
   name: "vault.stability",
@@ -85,7 +85,7 @@ type Lead = { readonly name: string; readonly since: string; readonly alone: boo
 
 async function poll(context: ActionContext): Promise<LeaderObservation> {
   const at = context.clock.now();
-  const reports = await askWhoLeads(context);
+  const reports = await readLeaderReports(context);
   const [first] = leadersOf(reports);
   if (first?.view.kin === "disputed") throw new FailureError(disputeFailure(context.cluster.name, reports));
   if (first?.refusals.some(({ path, reason }) => path === "sys/leader" && reason === "rate-limited") === true)

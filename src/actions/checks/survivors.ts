@@ -13,7 +13,7 @@ import type { ActionContext } from "../action.ts";
 import { defineCheck } from "../action.ts";
 import { listed, naming } from "../sentence.ts";
 import { nodeRead } from "../shared/calls.ts";
-import { askWhoLeads, describeRefusing, joinWithAnd, readNodeStates, type NodeReading } from "../shared/nodes.ts";
+import { readLeaderReports, describeRefusing, joinWithAnd, readNodeStates, type NodeReading } from "../shared/nodes.ts";
 import { inSentences } from "../shared/preconditions.ts";
 import { MEMBERS_POLICY } from "../shared/raft.ts";
 import { readTopology } from "../shared/topology.ts";
@@ -21,10 +21,10 @@ import { readTopology } from "../shared/topology.ts";
 const Names = z.array(z.string());
 
 /**
- * After the loss of a majority: lists the nodes that answer and hold data, sealed or not, and writes the `peers.json`
- * with which they can continue alone. Works without a token or a leader; ids and addresses that are unknown then become
- * blanks for the operator to fill in. OPERATORS STOP SERVERS ON THIS ANSWER, so it fails with `refused` if anything
- * suggests that the majority is not lost.
+ * After the loss of quorum: lists the nodes that respond and hold data, sealed or not, and writes the `peers.json` with
+ * which they can continue alone. Works without a token or a leader; ids and addresses that are unknown then become
+ * blanks for the operator to fill in. OPERATORS STOP SERVERS ON THIS RESULT, so it fails with `refused` if anything
+ * suggests that quorum is not lost.
  */
 export const survivors = defineCheck({
   name: "vault.survivors",
@@ -62,7 +62,7 @@ export const survivors = defineCheck({
     const { cluster, clock, services, signal } = context;
     const [readings, reports, evaluation] = await Promise.all([
       readNodeStates(context),
-      askWhoLeads(context),
+      readLeaderReports(context),
       services.diagnose?.(cluster, { signal }),
     ]);
     // A node that an earlier recovery left out is no survivor, and must not be brought back.
@@ -114,7 +114,7 @@ async function throwIfNotLost(
     (objections.length === 0 ? undefined : inSentences(objections)) ??
     describeRefusing(readings) ??
     (await describeLed(context, readings)) ??
-    describeNoAnswer(readings, evaluation?.topology.nonMembers ?? []) ??
+    describeNoResponse(readings, evaluation?.topology.nonMembers ?? []) ??
     objectToPeersJson(evaluation?.topology ?? (await readTopology(context, readings)));
   if (why === undefined) return;
   throw new FailureError({
@@ -139,10 +139,10 @@ async function describeLed(context: ActionContext, readings: readonly NodeReadin
 }
 
 /**
- * If no node answers, a lost cluster looks the same as a sealwatch that is cut off, and there is no survivor to
+ * If no node responds, a lost cluster looks the same as a sealwatch that is cut off, and there is no survivor to
  * continue with.
  */
-function describeNoAnswer(readings: readonly NodeReading[], nonMembers: readonly string[]): string | undefined {
+function describeNoResponse(readings: readonly NodeReading[], nonMembers: readonly string[]): string | undefined {
   if (readings.some(({ state }) => state !== "unreachable")) return undefined;
   if (nonMembers.length > 0)
     return `no raft member answers; start ${joinWithAnd(readings.map(({ node }) => node.name))}. Do not start or unseal ${joinWithAnd(nonMembers)} with old data`;

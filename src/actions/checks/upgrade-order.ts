@@ -19,7 +19,7 @@ const Names = z.array(z.string());
 /**
  * Names the next node to upgrade: first the standbys below the target version, then the leader. So that two nodes are
  * never down at once, it names none until every node is unsealed, caught up and healthy according to autopilot.
- * Leadership may move, so ask again before each node. Without a leader it still answers, and needs no token.
+ * Leadership may move, so run it again before each node. Without a leader it still works, and needs no token.
  */
 export const upgradeOrder = defineCheck({
   name: "vault.upgrade-order",
@@ -114,10 +114,10 @@ function waitsFor(view: UpgradeView): string {
   if (entry?.hidesNodes === true) return `the nodes behind ${entry.name} cannot be asked; ${LIST_NODES}`;
   if (view.raft !== undefined && ha !== "raft" && voters === 1)
     return `no raft here: ${view.raft.active.name} ${ALONE}`;
-  const unasked = (view.raft?.members ?? []).filter(({ state }) => entry !== undefined && state === undefined);
+  const unconfigured = (view.raft?.members ?? []).filter(({ state }) => entry !== undefined && state === undefined);
   const sentences = [
     ...view.nodes.map(ha === "raft" ? holdUp : holdUpWithoutRaft).filter((text) => text !== ""),
-    ...unasked.map(({ name }) => `${name} cannot be asked`),
+    ...unconfigured.map(({ name }) => `${name} cannot be asked`),
   ];
   if (view.raft !== undefined) return sentences.join(", ");
   const away = view.nodes.filter(({ reading }) => reading.state !== "unsealed");

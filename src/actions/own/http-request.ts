@@ -2,7 +2,7 @@ import type { Call } from "../../config/sections/calls.ts";
 import { valueAt } from "../../lib/document/schema-at.ts";
 import { FailureError, toFailure } from "../../lib/failure.ts";
 import type { Json } from "../../lib/json.ts";
-import { ANSWER, fillJson } from "../../lib/placeholders.ts";
+import { RESPONSE_PREFIX, fillJson } from "../../lib/placeholders.ts";
 import type { ActionContext } from "../action.ts";
 import { requiredService, type HttpCalls, type HttpRequest } from "../services.ts";
 import type { Reply } from "./outputs.ts";
@@ -10,7 +10,7 @@ import { fillUrl, type Filled } from "./values.ts";
 
 type Declared = NonNullable<Call["http"]>;
 
-/** Fields of Vault's answer stay placeholders: this request is the one that people see. */
+/** Fields of Vault's response stay placeholders: this request is the one that people see. */
 export function fillHttp(filled: Filled, part: HttpRequest["part"], declared: Declared): HttpRequest {
   const { method, url, headers, token, basicAuth, caFile, certFile, keyFile, proxy, body } = declared;
   const { call, values } = filled;
@@ -55,30 +55,30 @@ export function isExpected({ expect }: Pick<Declared, "expect">, status: number)
 /** The body is never quoted: it may hold a secret. Another service's status does not prove that it did nothing. */
 export function unexpectedStatus(call: Call, { method, url }: HttpRequest, status: number): FailureError {
   const redirect = status >= 300 && status < 400 ? ", and no redirect is followed" : "";
-  const answered = `${method} ${url} was answered with ${status}${redirect}`;
+  const summary = `${method} ${url} was answered with ${status}${redirect}`;
   const message =
     call.danger === "reading"
-      ? `cannot read ${call.name}: ${answered}; check the service, or add the code to \`expect\``
-      : `cannot tell whether ${call.name} succeeded: ${answered}; check what the service did`;
+      ? `cannot read ${call.name}: ${summary}; check the service, or add the code to \`expect\``
+      : `cannot tell whether ${call.name} succeeded: ${summary}; check what the service did`;
   return new FailureError({ reason: "server-error", retryable: call.danger === "reading", message });
 }
 
 /**
- * Hands fields of Vault's answer to a service. They exist only in this request, and THE SERVICE'S ANSWER IS NEVER READ,
- * because it may repeat them. Vault has acted by now, so no failure has a reason that means "nothing was done".
+ * Hands fields of Vault's response to a service. They exist only in this request, and THE SERVICE'S RESPONSE IS NEVER
+ * READ, because it may repeat them. Vault has acted by now, so no failure has a reason that means "nothing was done".
  */
 export async function deliver(
   context: ActionContext,
   filled: Filled,
   declared: NonNullable<Call["deliver"]>,
-  answer: Reply,
+  response: Reply,
 ): Promise<number> {
   const { call, values } = filled;
   const shown = fillHttp(filled, "deliver", declared);
   const valueOf = (name: string): Json => {
-    if (!name.startsWith(ANSWER)) return values[name] ?? null;
-    const field = name.slice(ANSWER.length);
-    const value = valueAt(answer.json, field.split("."));
+    if (!name.startsWith(RESPONSE_PREFIX)) return values[name] ?? null;
+    const field = name.slice(RESPONSE_PREFIX.length);
+    const value = valueAt(response.json, field.split("."));
     if (value === undefined || value === null) throw undelivered(call, `its answer has no field ${field}`, false);
     return value as Json;
   };

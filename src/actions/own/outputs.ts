@@ -7,7 +7,7 @@ import { redact } from "../../lib/secret.ts";
 import { compilePattern, MAX_MATCHED } from "../../runbook/pattern.ts";
 import type { Values } from "../action.ts";
 
-/** What Vault, a service or a program answered. It may hold secrets: only `pick` reads it. */
+/** The response of Vault, a service or a program. It may hold secrets: only `pick` reads it. */
 export type Reply = { readonly text: string; readonly json: unknown };
 
 export function replyOf(text: string): Reply {
@@ -37,7 +37,7 @@ export function declaredOutputs({ outputs }: Call): Record<string, z.ZodType> {
   return Object.fromEntries(entries);
 }
 
-/** The field or the first match; undefined if the answer has none. */
+/** The field or the first match; undefined if the response has none. */
 export function pick({ json, pattern }: Pick<CallOutput, "json" | "pattern">, reply: Reply): unknown {
   if (json !== undefined) return valueAt(reply.json, json.split(".")) ?? undefined;
   return matchesOf(pattern ?? "", reply)[0];
@@ -52,7 +52,7 @@ function matchesOf(pattern: string, { text }: Reply): readonly string[] {
     .flatMap((line) => compiled.find(line.slice(0, MAX_MATCHED)) ?? []);
 }
 
-/** Throws `invalid-answer`, whose message never quotes the answer. */
+/** Throws `invalid-answer`, whose message never quotes the response. */
 export function readOutputs(call: Call, reply: Reply): Values {
   const entries = Object.entries(call.outputs).flatMap(([name, output]) => {
     const { type, pattern, json, optional } = output;

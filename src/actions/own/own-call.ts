@@ -54,7 +54,7 @@ export function ownCall(call: Call): Check | Action {
     perform: async (context, input) => await send(context, fill(context, input)),
     probe: async (context, input, attempt) => await probe(context, fill(context, input), attempt),
     withoutProof: () => (proof === undefined ? unproven : undefined),
-    describeAnswer: (output) => describeAnswer(call, output),
+    describeResponse: (output) => describeResponse(call, output),
     readWithinMs: PROOF_MS + MARGIN_MS,
     performWithinMs: call.timeout * (call.deliver === undefined ? 1 : 2) + MARGIN_MS,
     verifyWithinMs: proof?.within ?? 0,
@@ -82,32 +82,32 @@ function explain(filled: Filled): ReturnType<Action["explain"]> {
   };
 }
 
-function describeAnswer({ request, program, deliver: delivery }: Call, output: Values) {
+function describeResponse({ request, program, deliver: delivery }: Call, output: Values) {
   if (program !== undefined) return describeEnd(output);
-  const answered = `answered ${asText(output["status"] ?? "")}`;
-  if (request === undefined) return { text: answered };
-  return { text: delivery === undefined ? "Vault accepted it" : `Vault accepted it, and the delivery was ${answered}` };
+  const summary = `answered ${asText(output["status"] ?? "")}`;
+  if (request === undefined) return { text: summary };
+  return { text: delivery === undefined ? "Vault accepted it" : `Vault accepted it, and the delivery was ${summary}` };
 }
 
 /** The filled call, for people and as the value that their approval is bound to. */
 function describe(filled: Filled): { readonly text: string; readonly value: Json } {
   const { request, http, program, deliver: delivery } = filled.call;
   if (http !== undefined) {
-    const asked = fillHttp(filled, "call", http);
-    return { text: httpText(asked), value: httpFact(asked) };
+    const resolved = fillHttp(filled, "call", http);
+    return { text: httpText(resolved), value: httpFact(resolved) };
   }
   if (request === undefined) {
     const argv = fillArgv(filled, program?.argv ?? []);
     return { text: argvText(argv), value: { argv, directory: program?.directory ?? "/" } };
   }
-  const asked = fillRequest(filled, request);
-  const text = `${requestText(asked)} on the active node`;
-  if (delivery === undefined) return { text, value: asked };
+  const resolved = fillRequest(filled, request);
+  const text = `${requestText(resolved)} on the active node`;
+  if (delivery === undefined) return { text, value: resolved };
   const handed = fillHttp(filled, "deliver", delivery);
   const wrapped = delivery.wrap === undefined ? "" : `, its answer wrapped for ${formatDuration(delivery.wrap)}`;
   return {
     text: `${text}${wrapped}, then ${httpText(handed)}`,
-    value: { ...asked, deliver: httpFact(handed), wrap: delivery.wrap ?? null },
+    value: { ...resolved, deliver: httpFact(handed), wrap: delivery.wrap ?? null },
   };
 }
 
@@ -153,24 +153,24 @@ async function send(context: ActionContext, filled: Filled): Promise<Values> {
 
 async function sendToVault(context: ActionContext, filled: Filled, request: NonNullable<Call["request"]>) {
   const { call } = filled;
-  const asked = fillRequest(filled, request);
+  const resolved = fillRequest(filled, request);
   if (call.danger === "reading") {
-    const reply = await readVault(context, asked, call.timeout);
+    const reply = await readVault(context, resolved, call.timeout);
     if (reply !== undefined) return { found: true, ...readOutputs(call, reply) };
     const lists = Object.entries(call.outputs).filter(([, { type }]) => type === "list");
     return { found: false, ...Object.fromEntries(lists.map(([name]) => [name, []])) };
   }
-  const reply = await changeVault(context, call, asked);
+  const reply = await changeVault(context, call, resolved);
   const delivered = call.deliver && { status: await deliver(context, filled, call.deliver, reply) };
   return { ...delivered, ...readOutputs(call, reply) };
 }
 
 async function sendHttp(context: ActionContext, filled: Filled, http: NonNullable<Call["http"]>): Promise<Values> {
   const { call } = filled;
-  const asked = fillHttp(filled, "call", http);
+  const resolved = fillHttp(filled, "call", http);
   const { read, change } = requireHttp(context, call);
-  const { status, text } = await (call.danger === "reading" ? read : change)(asked, { signal: context.signal });
-  if (!isExpected(http, status)) throw unexpectedStatus(call, asked, status);
+  const { status, text } = await (call.danger === "reading" ? read : change)(resolved, { signal: context.signal });
+  if (!isExpected(http, status)) throw unexpectedStatus(call, resolved, status);
   return { status, ...readOutputs(call, replyOf(text)) };
 }
 

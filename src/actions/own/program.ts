@@ -6,7 +6,7 @@ import { fillArgv, type Filled } from "./values.ts";
 
 type Declared = { readonly argv: readonly string[]; readonly directory: string };
 
-/** Runs a call's program like one under `exec`. Only one that `changes` something asks the run's guard. */
+/** Runs a call's program like one under `exec`. Only one that `changes` something goes through the run's guard. */
 export async function runProgram(
   context: ActionContext,
   filled: Filled,

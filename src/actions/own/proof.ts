@@ -92,7 +92,7 @@ async function observeProof(context: ActionContext, filled: Filled, proof: CallP
   }
 }
 
-/** Vault answers 404 for an empty list. */
+/** Vault returns 404 for an empty list. */
 function evaluateKeys(source: string, key: string, reply: Reply | "nothing"): Seen {
   const keys = reply === "nothing" ? [] : pick({ json: "data.keys" }, reply);
   if (!Array.isArray(keys)) return { holds: null, value: null, evidence: `${source} gives no list as data.keys` };
@@ -128,8 +128,8 @@ async function read(context: ActionContext, filled: Filled, { request, http, pro
     return reply === undefined ? { reply: "nothing", said: "finds nothing" } : { reply, said: "succeeds" };
   }
   if (http !== undefined) {
-    const asked = { ...fillHttp(filled, "proof", { ...http, method: "GET" }), timeoutMs: PROOF_MS };
-    const { status, text } = await requireHttp(context, filled.call).read(asked, { signal: context.signal });
+    const httpRequest = { ...fillHttp(filled, "proof", { ...http, method: "GET" }), timeoutMs: PROOF_MS };
+    const { status, text } = await requireHttp(context, filled.call).read(httpRequest, { signal: context.signal });
     const said = `is answered with ${status}`;
     if (isExpected({}, status)) return { reply: replyOf(text), said };
     return { reply: status === 404 || status === 410 ? "nothing" : "unclear", said };

@@ -37,9 +37,9 @@ export function requestText({ method, path, query, body }: VaultCall): string {
 
 /** Vault's 404 for something that is not there has an empty list of errors. One for a wrong path has a message. */
 const Nothing = z.object({ errors: z.array(z.unknown()).length(0) });
-/** KV answers 404 for a deleted version, and still sends its metadata. */
+/** KV returns 404 for a deleted version, and still sends its metadata. */
 const Deleted = z.object({ data: z.object({ data: z.null(), metadata: z.object({}) }) });
-/** KV answers 404 with a warning for a path that lacks its `data/`. */
+/** KV returns 404 with a warning for a path that lacks its `data/`. */
 const Warned = z.object({ data: z.null(), warnings: z.array(z.string().transform(redactServerMessage)) });
 
 /** Reads with the token for reading. Undefined if Vault has nothing at the path. */
@@ -49,7 +49,7 @@ export async function readVault(
   timeoutMs: number,
 ): Promise<Reply | undefined> {
   const active = await readActive(context);
-  const endpoint = { ...addressOf(request), token: "read", accept: [404], answer: z.looseObject({}) } as const;
+  const endpoint = { ...addressOf(request), token: "read", accept: [404], response: z.looseObject({}) } as const;
   const json = await active.read(endpoint, { signal: context.signal, timeoutMs });
   if (Nothing.safeParse(json).success || Deleted.safeParse(json).success) return undefined;
   const warning = parseUntrusted(Warned, json).data?.warnings[0];
@@ -70,7 +70,7 @@ export async function changeVault(context: ActionContext, call: Call, request: V
     method: method === "LIST" ? "GET" : method,
     ...(body !== null && { body }),
     ...(wrapMs !== undefined && { wrapMs }),
-    answer: z.unknown(),
+    response: z.unknown(),
   } as const;
   const active = await readActive(context);
   return { text: "", json: await active.change(change, { signal: context.signal, timeoutMs: call.timeout }) };
@@ -80,7 +80,7 @@ function addressOf({ method, path, query }: VaultCall) {
   return { path, query: method === "LIST" ? { ...query, list: "true" } : query };
 }
 
-/** Vault asks for `create` or `update`, depending on whether the path exists. */
+/** Vault requires `create` or `update`, depending on whether the path exists. */
 const CAPABILITIES: Readonly<Record<Declared["method"], readonly Capability[]>> = {
   GET: ["read"],
   LIST: ["list"],
@@ -105,7 +105,7 @@ export function rulesFor({ inputs }: Call, request: Declared | undefined): reado
 /**
  * Vault mints only with policies that exist, and sealwatch must never be allowed to write one. So each value of an enum
  * has a policy of its own, and the token works for one request. A GET gets no such limit, because Vault withholds a
- * leased answer from a token's last use.
+ * leased response from a token's last use.
  */
 export function mintingFor({ name, inputs }: Call, request: Declared): MintedPolicies {
   const { path, method } = request;

@@ -29,9 +29,9 @@ export async function readAllMounts(context: ActionContext, active: VaultNode): 
   const namespaces = [""];
   for (const [index, namespace] of namespaces.entries()) {
     if (index === MAX_NAMESPACES) return { mounts, unread: [`namespaces after the first ${index}`, ...unread] };
-    const read = async <T>(path: string, ask: () => Promise<readonly T[] | undefined>): Promise<readonly T[]> => {
+    const read = async <T>(path: string, request: () => Promise<readonly T[] | undefined>): Promise<readonly T[]> => {
       // A child namespace may also be sealed or locked.
-      const found = await unlessFailed(context, ask, namespace === "" ? ["denied"] : undefined);
+      const found = await unlessFailed(context, request, namespace === "" ? ["denied"] : undefined);
       if (found === undefined) unread.push(namespace + path);
       return found ?? [];
     };

@@ -10,31 +10,31 @@ import { AUDITED_CALL_MS, auditedCall, nodeRead, pause, unlessFailed } from "./c
 import { readCounters } from "./metrics.ts";
 import { readNodeState } from "./nodes.ts";
 
-export const ANSWER_TIME_POLICY = [{ path: "auth/token/lookup-self", capabilities: ["read"] }] as const;
+export const RESPONSE_TIME_POLICY = [{ path: "auth/token/lookup-self", capabilities: ["read"] }] as const;
 
 /**
  * The outcome of a small authenticated read. `refused` shows that auditing works, because Vault logs a request before
- * it refuses it. `hung`: no answer within 2 s. `failed`: a server error. `sealed` and `silent` nodes were not asked,
- * or are standbys that turned the read away.
+ * it refuses it. `hung`: no response within 2 s. `failed`: a server error. `sealed` and `silent` nodes were not
+ * queried, or are standbys that rejected the read.
  */
-export type AnswerOutcome = "answered" | "refused" | "hung" | "failed" | "sealed" | "silent";
+export type ReadOutcome = "answered" | "refused" | "hung" | "failed" | "sealed" | "silent";
 
 /** The times are 0 for requests that were not made. */
 export type TimedNode = {
   readonly node: string;
   readonly active: boolean;
   /**
-   * The node forwards reads to the leader, as HashiCorp's standbys do, so its answer says nothing about its own audit
+   * The node forwards reads to the leader, as HashiCorp's standbys do, so its response says nothing about its own audit
    * devices.
    */
   readonly forwards?: boolean;
   readonly health_ms: number;
-  readonly outcome: AnswerOutcome;
+  readonly outcome: ReadOutcome;
   /** The slowest read; if one hung, how long we waited. */
   readonly answer_ms: number;
 };
 
-const OUTCOMES: Partial<Record<FailureReason, AnswerOutcome>> = {
+const OUTCOMES: Partial<Record<FailureReason, ReadOutcome>> = {
   "invalid-answer": "failed",
   sealed: "sealed",
   unreachable: "silent",
@@ -48,7 +48,7 @@ const OUTCOMES: Partial<Record<FailureReason, AnswerOutcome>> = {
  * the first that does not succeed. A node that hangs or refuses is a result, not a failure. Throws on abort, and if the
  * active node turns the read away for a reason that says nothing about auditing, such as overload or a rate limit.
  */
-export async function timeAnswers(context: ActionContext, node: VaultNode, reads: number): Promise<TimedNode> {
+export async function measureResponseTimes(context: ActionContext, node: VaultNode, reads: number): Promise<TimedNode> {
   const { clock } = context;
   const healthAt = clock.now();
   const { state, health } = await readNodeState(context, node);
@@ -67,17 +67,17 @@ export async function timeAnswers(context: ActionContext, node: VaultNode, reads
   return { ...timed, outcome: "answered", answer_ms: slowest };
 }
 
-type TimedRead = { readonly outcome: AnswerOutcome; readonly tookMs: number; readonly turnedAway?: FailureError };
+type TimedRead = { readonly outcome: ReadOutcome; readonly tookMs: number; readonly turnedAway?: FailureError };
 
 async function timeRead(context: ActionContext, node: VaultNode): Promise<TimedRead> {
   const { clock } = context;
-  const askedAt = clock.now();
+  const requestedAt = clock.now();
   try {
     await node.read(tokenLookupSelf, nodeRead(context));
-    return { outcome: "answered", tookMs: clock.now() - askedAt };
+    return { outcome: "answered", tookMs: clock.now() - requestedAt };
   } catch (error) {
     if (context.signal.aborted || !(error instanceof FailureError)) throw error;
-    const [sign, tookMs] = [auditSign(error), clock.now() - askedAt];
+    const [sign, tookMs] = [auditSign(error), clock.now() - requestedAt];
     if (sign !== undefined) return { outcome: sign === "never" ? "hung" : "failed", tookMs };
     const outcome = OUTCOMES[error.reason];
     return outcome === undefined ? { outcome: "silent", tookMs, turnedAway: error } : { outcome, tookMs };
@@ -89,12 +89,12 @@ const ALL_CALLS_MS = 4 * AUDITED_CALL_MS;
 
 /**
  * Lets an action get through while an audit device blocks, which an intruder can cause. HashiCorp Vault then takes 20 s
- * per request. OpenBao answers none at all, so it keeps the usual limits and fails fast.
+ * per request. OpenBao serves none at all, so it keeps the usual limits and fails fast.
  */
 export function pastSlowAudit<A extends Action>(action: A): A {
   return {
     ...action,
-    policy: mergePolicy([...action.policy, ...ANSWER_TIME_POLICY]),
+    policy: mergePolicy([...action.policy, ...RESPONSE_TIME_POLICY]),
     preconditions: async (context, input) => await action.preconditions(await withAuditPace(context), input),
     perform: async (context, input) => await action.perform(await withAuditPace(context), input),
     probe: async (context, input, attempt) => await action.probe(await withAuditPace(context), input, attempt),
@@ -122,7 +122,7 @@ export type AuditWrites = {
   readonly writing: readonly string[];
   /** Paths of the devices whose counter stood still. */
   readonly idle: readonly string[];
-  /** An audited read got no answer in 2 s. */
+  /** An audited read got no response in 2 s. */
   readonly isBlocked: boolean;
   /** A device failed to write a record. Its counter grows anyway, and Vault does not report which device it was. */
   readonly isOneFailing?: boolean;
@@ -131,7 +131,7 @@ export type AuditWrites = {
 export const AUDIT_WRITES_POLICY = [
   { path: "sys/audit", capabilities: ["read", "sudo"] },
   { path: "sys/metrics", capabilities: ["read"] },
-  ...ANSWER_TIME_POLICY,
+  ...RESPONSE_TIME_POLICY,
 ] as const satisfies readonly PolicyRule[];
 
 /** Time limit for finding the leader and `readAuditWrites`. */
@@ -161,7 +161,7 @@ export async function readAuditWrites(context: ActionContext, active: VaultNode)
     active.read(sysAudit, call),
     countAfter(0),
     countAfter(APART_MS),
-    askWhileBlocked(context, active),
+    generateAuditTraffic(context, active),
   ]);
   if (first === undefined || second === undefined) return { devices, writing: [], idle: [], isBlocked };
   const observation = { leader: active.name, listed: devices, at: context.clock.now() };
@@ -178,8 +178,8 @@ export async function readAuditWrites(context: ActionContext, active: VaultNode)
 }
 
 /** Gives the devices of an idle cluster something to write. True if a read hung. */
-async function askWhileBlocked(context: ActionContext, active: VaultNode): Promise<boolean> {
+async function generateAuditTraffic(context: ActionContext, active: VaultNode): Promise<boolean> {
   let hung = 0;
-  while (hung < HANGING_READS && (await timeAnswers(context, active, 1)).outcome === "hung") hung++;
+  while (hung < HANGING_READS && (await measureResponseTimes(context, active, 1)).outcome === "hung") hung++;
   return hung > 0;
 }

@@ -4,7 +4,7 @@ import type { ActionContext, Probe } from "../action.ts";
 
 /**
  * Time limit for one read of one node. Runbooks are often about the very node that accepts connections and never
- * answers, so two rounds of reads must fit well within a step's 10 s.
+ * responds, so two rounds of reads must fit well within a step's 10 s.
  */
 const NODE_READ_MS = 2000;
 
@@ -22,12 +22,12 @@ export function changeCall(context: ActionContext): CallOptions {
 }
 
 /**
- * While an audit device blocks, HashiCorp Vault answers after 20 s, and drops a change if its caller gives up earlier.
+ * While an audit device blocks, HashiCorp Vault responds after 20 s, and drops a change if its caller gives up earlier.
  */
 export const AUDITED_CALL_MS = 60_000;
 
 /**
- * For a call that must get through while an audit device blocks. OpenBao answers nothing then, so it gets the usual
+ * For a call that must get through while an audit device blocks. OpenBao does not respond then, so it gets the usual
  * limit.
  */
 export async function auditedCall(context: ActionContext, usual = nodeRead(context)): Promise<CallOptions> {
@@ -58,7 +58,7 @@ export async function unlessFailed<T>(
   }
 }
 
-/** Returns undefined if Vault answers `not-found`. */
+/** Returns undefined if Vault responds with `not-found`. */
 export async function ifThere<T>(read: Promise<T>): Promise<T | undefined> {
   try {
     return await read;

@@ -4,11 +4,11 @@ import { FailureError } from "../../lib/failure.ts";
 import type { HostInfo } from "../../vault/endpoints/server.ts";
 import type { ActionContext } from "../action.ts";
 import { nodeRead } from "./calls.ts";
-import { askWhoLeads } from "./nodes.ts";
+import { readLeaderReports } from "./nodes.ts";
 
 /** Finds the nodes' states once. Each call of the result reads their machines, in the configured order. */
 export async function openHosts(context: ActionContext): Promise<() => Promise<readonly HostReading[]>> {
-  const probes = maskForeignNodes(context.cluster, await askWhoLeads(context));
+  const probes = maskForeignNodes(context.cluster, await readLeaderReports(context));
   return async () => {
     const hosts = await readHosts(probes, nodeRead(context));
     const failure = hosts.find((host) => host.failure !== undefined)?.failure;

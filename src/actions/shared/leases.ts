@@ -74,7 +74,7 @@ function refused(place: LeasePlace, why: string): PrefixScope {
   return { place, mount: undefined, why };
 }
 
-/** Vault's own count, over all namespaces. With telemetry off, the node answers 400. */
+/** Vault's own count, over all namespaces. With telemetry off, the node returns 400. */
 export async function readLeaseTotal(context: ActionContext, active: VaultNode): Promise<number | undefined> {
   try {
     const { body } = await active.stream(sysMetrics, nodeRead(context));
@@ -177,7 +177,7 @@ async function readLeaseLevel(
   return await unlessFailed(context, async () => await listLeases(context, active, place), ["timeout"]);
 }
 
-/** Lists one level of leases. Vault answers 404 instead of an empty list. */
+/** Lists one level of leases. Vault returns 404 instead of an empty list. */
 export async function listLeases(
   context: ActionContext,
   active: VaultNode,
@@ -193,11 +193,11 @@ export const LEASE_LIST_BYTES = 5 * 1024 * 1024;
 export type LeaseList = {
   /** Leases and prefixes, in Vault's order. Prefixes end in a slash. */
   readonly names: readonly string[];
-  /** The answer was cut off, so `names` is incomplete. */
+  /** The response was truncated, so `names` is incomplete. */
   readonly more: boolean;
 };
 
-const Answer = z.object({ data: z.object({ keys: z.array(z.string()) }) });
+const LeaseListResponse = z.object({ data: z.object({ keys: z.array(z.string()) }) });
 const KEY = /"(?:[^"\\]|\\.)*"(?=\s*[,\]])/gu;
 
 /**
@@ -207,7 +207,7 @@ const KEY = /"(?:[^"\\]|\\.)*"(?=\s*[,\]])/gu;
 export async function readLeaseList(body: AsyncIterable<Uint8Array>, where: string): Promise<LeaseList> {
   const { text, more } = await readAtMost(body);
   if (more) return { names: namesIn(text, where), more };
-  const parsed = parseUntrusted(Answer, parseJson(text));
+  const parsed = parseUntrusted(LeaseListResponse, parseJson(text));
   if (!parsed.success) throw notAList(where);
   return { names: parsed.data.data.keys, more };
 }
@@ -224,7 +224,7 @@ async function readAtMost(body: AsyncIterable<Uint8Array>): Promise<{ readonly t
   return { text: pieces.join(""), more: false };
 }
 
-/** A truncated answer is not valid JSON, but up to the cut its list is a plain sequence of strings. */
+/** A truncated response is not valid JSON, but up to the cut its list is a plain sequence of strings. */
 function namesIn(text: string, where: string): readonly string[] {
   const begin = /"keys"\s*:\s*\[/u.exec(text);
   if (begin === null) throw notAList(where);

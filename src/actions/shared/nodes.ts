@@ -1,6 +1,6 @@
 import { withoutRole, type NodeState } from "../../diagnosis/node-state.ts";
 import { createMembershipResolver, viewNode, maskForeignNodes, type NodeView } from "../../diagnosis/observation.ts";
-import { askNode, type NodeProbe, type Question } from "../../diagnosis/probe-nodes.ts";
+import { probeNode, type NodeProbe, type Question } from "../../diagnosis/probe-nodes.ts";
 import { FailureError, type Obstacle } from "../../lib/failure.ts";
 import { leaderNamed, waysToLeader } from "../../lib/leadership.ts";
 import type { SysHealth } from "../../vault/endpoints/health.ts";
@@ -8,17 +8,17 @@ import type { VaultNode } from "../../vault/node.ts";
 import type { ActionContext } from "../action.ts";
 import { nodeRead, unauditedRead } from "./calls.ts";
 
-/** A node's answers, and the diagnosis' interpretation of them. */
+/** A node's responses, and the diagnosis' interpretation of them. */
 export type SeenNode = NodeProbe & { readonly view: NodeView };
 
 /**
- * Asks all nodes the diagnosis' questions in `only`, without a token, and keeps the configured order. A node that does
- * not answer is a result; an abort is thrown. Without the question `listener`, a silent node and a stopped one are both
+ * Runs the diagnosis' probes in `only` on all nodes, without a token, and keeps the configured order. A node that does
+ * not respond is a result; an abort is thrown. Without the `listener` probe, a hanging node and a stopped one are both
  * just `unreached`.
  */
 async function observeNodes(context: ActionContext, only: readonly Question[]): Promise<readonly SeenNode[]> {
   const { cluster } = context;
-  const probes = await Promise.all(cluster.nodes.map(async (node) => await ask(context, node, only)));
+  const probes = await Promise.all(cluster.nodes.map(async (node) => await runProbe(context, node, only)));
   const kinOf = createMembershipResolver(cluster, probes);
   return probes.map((probe) => ({ ...probe, view: viewNode(probe, kinOf(probe)) }));
 }
@@ -29,18 +29,18 @@ export async function observeNode(
   node: VaultNode,
   only: readonly Question[],
 ): Promise<SeenNode> {
-  const probe = await ask(context, node, only);
+  const probe = await runProbe(context, node, only);
   return { ...probe, view: viewNode(probe, "unsaid") };
 }
 
-async function ask(context: ActionContext, node: VaultNode, only: readonly Question[]): Promise<NodeProbe> {
-  const probe = await askNode(node, { clock: context.clock, call: unauditedRead(context), only });
+async function runProbe(context: ActionContext, node: VaultNode, only: readonly Question[]): Promise<NodeProbe> {
+  const probe = await probeNode(node, { clock: context.clock, call: unauditedRead(context), only });
   const [refusal] = probe.refusals;
   if (context.signal.aborted && refusal !== undefined) throw new FailureError(refusal);
   return probe;
 }
 
-/** A node's state, with the answer or failure that it is based on. */
+/** A node's state, with the response or failure that it is based on. */
 export type NodeReading = {
   readonly node: VaultNode;
   readonly view: NodeView;
@@ -71,12 +71,12 @@ export async function readNodeStates(context: ActionContext): Promise<readonly N
 }
 
 /**
- * Adds `sys/leader` to the view of a node whose `sys/health` failed with 500. OpenBao 2.7 answers so while it has another
- * seal than the storage, as in a seal migration, and then says only there whether it is sealed or follows raft.
+ * Adds `sys/leader` to the view of a node whose `sys/health` failed with 500. OpenBao 2.7 does that while it has
+ * another seal than the storage, as in a seal migration, and then says only there whether it is sealed or follows raft.
  */
 export async function completeView(context: ActionContext, { node, view, failure }: NodeReading): Promise<NodeView> {
   if (failure?.reason !== "server-error") return view;
-  const probe = await ask(context, node, ["sys/leader"]);
+  const probe = await runProbe(context, node, ["sys/leader"]);
   return viewNode({ ...probe, refusals: [...view.refusals, ...probe.refusals] }, view.kin);
 }
 
@@ -87,8 +87,8 @@ function readingOf({ node, health, view }: SeenNode): NodeReading {
   return { node, view, health, state, failure: new FailureError(view.why) };
 }
 
-/** Asks every node who leads. A node of another cluster cannot speak for ours, so its `leader` is undefined. */
-export async function askWhoLeads(context: ActionContext): Promise<readonly SeenNode[]> {
+/** Reads the leader that each node reports. A node of another cluster cannot speak for ours, so its `leader` is undefined. */
+export async function readLeaderReports(context: ActionContext): Promise<readonly SeenNode[]> {
   const seen = await observeNodes(context, ["sys/health", "sys/leader"]);
   return seen.map((report) => (isForeign(report) ? { ...report, leader: undefined } : report));
 }

@@ -69,7 +69,7 @@ export function identityPrecondition(identity: ClusterIdentity | undefined): Pre
   };
 }
 
-/** Lets the token for actions ask for its own capabilities. Vault's `default` policy includes this. */
+/** Lets the token for actions read its own capabilities. Vault's `default` policy includes this. */
 export const PERMITTED_POLICY = {
   path: "sys/capabilities-self",
   capabilities: ["update"],
@@ -77,7 +77,7 @@ export const PERMITTED_POLICY = {
 
 /**
  * Checks that the call will have a token that may make it, so that approvers are not asked for something that Vault
- * will refuse. A minted token does not exist yet, and passes. So does a static token that may not ask for its own
+ * will refuse. A minted token does not exist yet, and passes. So does a static token that may not read its own
  * capabilities: only the call will tell. Without an active node, no token can be checked or minted.
  */
 export async function readPermittedPrecondition(
@@ -98,7 +98,7 @@ export async function readPermittedPrecondition(
  * The same, but passes on a timeout, for calls that must get past a blocked audit device. Such a device delays this
  * request too.
  */
-export async function readPermittedIfAnswered(
+export async function readPermittedUnlessTimeout(
   ...given: Parameters<typeof readPermittedPrecondition>
 ): Promise<Precondition> {
   const result = await unlessFailed(given[0], async () => await readPermittedPrecondition(...given), ["timeout"]);

@@ -167,7 +167,7 @@ function cannotMatch(
 
 /**
  * Finds a member by the name of a configured node, or else by raft id. An id is accepted only if no configured node
- * could be that member, because a configured node must be asked before it is removed.
+ * could be that member, because a configured node must be queried before it is removed.
  */
 export function findMemberNamed<M extends ListedMember>(
   context: Pick<ActionContext, "cluster">,

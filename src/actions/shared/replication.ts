@@ -11,7 +11,7 @@ export type ReplicationLink = {
   readonly secondaries: readonly string[];
 };
 
-/** Undefined if no active node answers. Needs no token. */
+/** Undefined if no active node responds. Needs no token. */
 export async function readReplicationLinks(context: ActionContext): Promise<readonly ReplicationLink[] | undefined> {
   const call = unauditedRead(context);
   return await unlessFailed(context, async () => {

@@ -14,7 +14,7 @@ const HANDOVER_MS = 30_000;
 /** Within the time that the action has for its call. */
 const LONGEST_MS = 180_000;
 
-/** The answer does not say which node was sealed, so the nodes are asked afterwards. */
+/** The response does not say which node was sealed, so the nodes are queried afterwards. */
 export async function sealThroughBalancer(context: ActionContext, balancer: VaultNode): Promise<readonly NodeSeal[]> {
   const before = await readNodeStates(context);
   const calls = await sealWhileItServes(context, balancer);

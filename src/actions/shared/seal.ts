@@ -7,7 +7,7 @@ import type { VaultNode } from "../../vault/node.ts";
 import type { ActionContext, Precondition, Probe } from "../action.ts";
 import { auditedCall, nodeRead, pause, unlessFailed } from "./calls.ts";
 import { describeHiddenNodes } from "./hidden-nodes.ts";
-import { askWhoLeads, namedBy, readNodeStates, type NodeReading } from "./nodes.ts";
+import { readLeaderReports, namedBy, readNodeStates, type NodeReading } from "./nodes.ts";
 import { readActiveIfLed } from "./preconditions.ts";
 import { readTopology } from "./topology.ts";
 
@@ -24,7 +24,7 @@ export function unsealFact({ type, threshold, shares, recoverySeal }: SysSealSta
 export type NodeSeal = {
   readonly node: VaultNode;
   readonly result: "sealed" | "was-sealed" | "not-sealed";
-  /** False if no call was sent, for example to a node that was not answering. */
+  /** False if no call was sent, for example to a node that was not responding. */
   readonly called: boolean;
   readonly failure: Failure | undefined;
 };
@@ -44,8 +44,8 @@ export async function sealStandbysFirst(context: ActionContext, active: VaultNod
 }
 
 /**
- * How long to wait for the next leader: `due` if a majority is unsealed and answers, `unlikely` if an election would
- * need nodes that do not answer.
+ * How long to wait for the next leader: `due` if a majority is unsealed and responds, `unlikely` if an election would
+ * need nodes that do not respond.
  */
 const ELECTION_MS = { due: 30_000, unlikely: 15_000 };
 
@@ -98,7 +98,7 @@ export async function sealNow(context: ActionContext, node: VaultNode): Promise<
     return { node, called: true, result: "sealed", failure: undefined };
   } catch (error) {
     if (context.signal.aborted || !(error instanceof FailureError)) throw error;
-    // OpenBao sometimes crashes while sealing, before it answers. So ask the node whether it is sealed.
+    // OpenBao sometimes crashes while sealing, before it responds. So read the node's seal status.
     const seal = await node.sealStatus(nodeRead(context)).catch(() => undefined);
     if (seal?.sealed === true) return { node, called: true, result: "sealed", failure: undefined };
     return { node, called: true, result: "not-sealed", failure: toFailure(error) };
@@ -115,7 +115,7 @@ const PAUSE_MS = 500;
 /** Undefined if no node leads in time. Throws on abort. */
 async function waitForLeader(context: ActionContext, withinMs: number): Promise<VaultNode | undefined> {
   const end = context.clock.now() + withinMs;
-  // Limited by time, because asking a frozen node takes 2 s, and by count, because the clock may be set back.
+  // Limited by time, because a request to a frozen node takes 2 s, and by count, because the clock may be set back.
   for (let attempt = 0; attempt * PAUSE_MS < withinMs && context.clock.now() < end; attempt++) {
     try {
       return await context.cluster.activeNode(nodeRead(context));
@@ -130,9 +130,9 @@ async function waitForLeader(context: ActionContext, withinMs: number): Promise<
 type Seen = { readonly name: string; readonly state: Extract<NodeState, "sealed" | "unsealed" | "unreachable"> };
 
 /**
- * The cluster counts as sealed only if EVERY node says that it is sealed (no token needed). A node that does not answer
- * makes the verdict unknown, even if it refuses connections: only our route to it may be cut, and an OpenBao standby
- * keeps serving reads without a leader. An operator can check that machine and mark the step as done.
+ * The cluster counts as sealed only if EVERY node says that it is sealed (no token needed). A node that does not
+ * respond makes the verdict unknown, even if it refuses connections: only our route to it may be cut, and an OpenBao
+ * standby keeps serving reads without a leader. An operator can check that machine and mark the step as done.
  *
  * HashiCorp Vault seals only leaders, and its standbys serve nothing without one. There the call is done once the
  * cluster has stopped.
@@ -179,7 +179,7 @@ async function readSealState(context: ActionContext, node: VaultNode): Promise<S
 async function hasStopped(context: ActionContext, seen: readonly Seen[], topology: Topology): Promise<boolean> {
   const [sealed, open, silent] = [namesOf(seen, "sealed"), namesOf(seen, "unsealed"), namesOf(seen, "unreachable")];
   if (sealed.length === 0 || canElect(topology, votersThatAre(topology, "unreachable"))) return false;
-  const reports = await askWhoLeads(context);
+  const reports = await readLeaderReports(context);
   return reports
     .filter(({ node }) => open.includes(node.name))
     .every((report) => {

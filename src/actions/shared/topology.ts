@@ -10,7 +10,7 @@ import { nodeRead, unauditedRead, unlessFailed } from "./calls.ts";
 import { completeView, observeNode } from "./nodes.ts";
 import type { NodeReading } from "./nodes.ts";
 
-/** Asks the leader for its members. Without a token or a leader it uses the standbys' list, or the remembered one. */
+/** Reads the members from the leader. Without a token or a leader it uses the standbys' list, or the remembered one. */
 export async function readTopology(context: ActionContext, readings: readonly NodeReading[]): Promise<Topology> {
   const { cluster, services } = context;
   const [storage, current] = await Promise.all([readStorage(context, readings), readCurrentMembers(context, readings)]);
@@ -23,20 +23,20 @@ export async function readTopology(context: ActionContext, readings: readonly No
   return await topologyFrom(context, readings, { storage, members, isCurrent: false });
 }
 
-/** A node without data is asked last: a wrong `storage` stanza may be why it has none. */
+/** A node without data is queried last: a wrong `storage` stanza may be why it has none. */
 export async function readStorage(
   context: ActionContext,
   readings: readonly NodeReading[],
 ): Promise<string | undefined> {
-  const ask = async (...states: readonly NodeReading["state"][]): Promise<string | undefined> => {
+  const readFromNodeIn = async (...states: readonly NodeReading["state"][]): Promise<string | undefined> => {
     const node = readings.find(({ state }) => states.includes(state))?.node;
     const reported = await unlessFailed(context, async () => await node?.sealStatus(unauditedRead(context)));
     return reported?.storageType === "" ? undefined : reported?.storageType;
   };
   return (
-    (await ask("unsealed", "sealed")) ??
+    (await readFromNodeIn("unsealed", "sealed")) ??
     (await context.services.lastLayout?.(context.cluster.name))?.layout?.value.storage ??
-    (await ask("uninitialized", "removed"))
+    (await readFromNodeIn("uninitialized", "removed"))
   );
 }
 

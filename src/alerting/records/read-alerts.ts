@@ -25,7 +25,7 @@ export function valuesOf({ alerts }: Incident, label: string): readonly string[]
 
 export const INFO_SEVERITIES: readonly string[] = ["info", "low", "none", "debug"];
 
-/** True if no alert of the incident asks for prompt action. */
+/** True if no alert of the incident needs prompt action. */
 export function isInfo({ alerts }: Incident): boolean {
   return (
     alerts.length > 0 && alerts.every(({ labels }) => INFO_SEVERITIES.includes(labels["severity"]?.toLowerCase() ?? ""))

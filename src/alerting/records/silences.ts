@@ -21,7 +21,7 @@ export type GroupSilences = {
   readonly active: readonly HidingSilence[];
   /** When an alert's last silence ended, by its fingerprint. */
   readonly ended?: Readonly<Record<string, Timestamp>> | undefined;
-  /** True while Alertmanager does not answer. */
+  /** True while Alertmanager does not respond. */
   readonly isUnconfirmed?: boolean | undefined;
 };
 

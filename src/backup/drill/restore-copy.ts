@@ -3,7 +3,7 @@ import { wait, type Clock, type Timers } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { FailureError, refusal } from "../../lib/failure.ts";
 import { Secret } from "../../lib/secret.ts";
-import { parseAnswer } from "../../vault/call.ts";
+import { parseResponse } from "../../vault/call.ts";
 import type { SysSealStatus } from "../../vault/endpoints/seal.ts";
 import { createVaultNode } from "../../vault/node.ts";
 import type { ReadSnapshot } from "../read-snapshot.ts";
@@ -51,7 +51,7 @@ export async function initialize(bench: Bench): Promise<ThrowAway> {
     seal === "shamir" ? { secret_shares: 1, secret_threshold: 1 } : { recovery_shares: 1, recovery_threshold: 1 };
   const call = { signal, timeoutMs: patienceMs(bench), token: "none" } as const;
   const response = await transport.request({ ...call, method: "PUT", path: "sys/init", body });
-  const { root_token: rootToken, keys } = parseAnswer(transport, "sys/init", Initialized, response);
+  const { root_token: rootToken, keys } = parseResponse(transport, "sys/init", Initialized, response);
   const share = keys?.[0] === undefined ? undefined : new Secret(keys[0]);
   if (share !== undefined) await giveShare(bench, share);
   const { clusterId } = await untilActive(bench);

@@ -56,7 +56,7 @@ export type DrillOptions = {
   readonly onStage?: (stage: DrillStage) => void;
 };
 
-/** A copy that restores its leases answers slowly. */
+/** A copy that restores its leases responds slowly. */
 const READ_COPY_MS = 60_000;
 
 /** A failed drill is a result. Throws `FailureError` if the drill cannot begin (`refused`) or is `aborted`. */
@@ -95,7 +95,7 @@ export async function drillRestore(
   return await record(result, records);
 }
 
-/** What keeps a drill from beginning, each with its remedy. Asks no node, and changes nothing. */
+/** The problems that keep a drill from starting, each with its fix. Contacts no node, and changes nothing. */
 export async function findLacks(
   config: ClusterConfig,
   destination: string,

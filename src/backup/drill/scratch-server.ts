@@ -9,7 +9,7 @@ export type Observations = {
   readonly hasEnded: boolean;
   /** Why the server cannot start, restore or become active. Waiting longer will not help. */
   readonly trouble: string | undefined;
-  /** The `host:port` of servers that it asked for and was refused. */
+  /** The `host:port` of servers that it tried to reach and was refused. */
   readonly refused: readonly string[];
   readonly failedRevocations: number;
   /** The paths of mounts that it could not load, mostly for want of their plugin. */

@@ -94,12 +94,12 @@ function carrier(send: Send, signal: AbortSignal, onDownload?: OnDownload): IHtt
         throw new ExplainedError("invalid-answer", "the answer is not one of Blob Storage", WRONG_SERVER);
       }
       // The SDK exports no constructor for its headers.
-      const answered = request.headers.clone();
-      for (const name of answered.headerNames()) answered.remove(name);
-      for (const [name, value] of Object.entries(headers)) answered.set(name, value);
-      if (stream === undefined) return { request, status, headers: answered, bodyAsText: text };
+      const responseHeaders = request.headers.clone();
+      for (const name of responseHeaders.headerNames()) responseHeaders.remove(name);
+      for (const [name, value] of Object.entries(headers)) responseHeaders.set(name, value);
+      if (stream === undefined) return { request, status, headers: responseHeaders, bodyAsText: text };
       onDownload?.(stream);
-      return { request, status, headers: answered, readableStreamBody: new Readable({ read: () => {} }) };
+      return { request, status, headers: responseHeaders, readableStreamBody: new Readable({ read: () => {} }) };
     },
   };
 }
@@ -136,8 +136,8 @@ function toObject({ name, properties, metadata }: BlobItem): readonly BackupObje
 }
 
 /**
- * Reads the answer's own stream. The SDK's wrapper around it would hide why a download broke, and wait for ever if that
- * happened before it listens.
+ * Reads the response's own stream. The SDK's wrapper around it would hide why a download broke, and wait for ever if
+ * that happened before it listens.
  */
 async function* read(call: Call, key: string, range?: { readonly start: number; readonly length: number }) {
   let source: Readable | undefined;
@@ -176,7 +176,7 @@ async function write(call: Call, key: string, content: AsyncIterable<Uint8Array>
       metadata: { [UPLOAD_ID]: blocks.upload },
     });
   } catch (error) {
-    // If the answer to the commit was lost, its repetition finds the name taken: by this very upload.
+    // If the response to the commit was lost, its repetition finds the name taken: by this very upload.
     const found = await findBlob(blob).catch(() => undefined);
     if (found?.metadata?.[UPLOAD_ID] !== blocks.upload) fail(error);
   }

@@ -25,7 +25,7 @@ export type Part = { readonly bytes: Buffer; readonly start: number; readonly is
 
 /**
  * Cuts content into parts of exactly that size. The last part may be smaller, and comes only after the content has
- * ended without an error. All parts share one buffer, so a part must be sent before the next is asked for.
+ * ended without an error. All parts share one buffer, so a part must be sent before the next is requested.
  */
 export async function* partsOf(content: AsyncIterable<Uint8Array>, partBytes: number): AsyncGenerator<Part> {
   const bytes = Buffer.alloc(partBytes);

@@ -35,7 +35,7 @@ async function getCronJob(address: CronJobAddress, signal: AbortSignal): Promise
   const task = `get the CronJob ${name} of namespace ${namespace}`;
   const { client, until } = await openKubernetes(address, "cronJob.kubeconfigFile");
   const api = new client.BatchV1Api(until(signal));
-  const answer = await api.readNamespacedCronJob({ namespace, name }).catch((error: unknown) => {
+  const response = await api.readNamespacedCronJob({ namespace, name }).catch((error: unknown) => {
     if (kubernetesStatusOf(error) !== 404)
       throw kubernetesFailure({ task, needs: "`get` of `cronjobs` in the API group `batch`" }, error);
     throw failure(
@@ -44,7 +44,7 @@ async function getCronJob(address: CronJobAddress, signal: AbortSignal): Promise
       "it does not exist (404); create it, or correct cronJob.namespace and cronJob.name",
     );
   });
-  const parsed = CronJob.safeParse(answer);
+  const parsed = CronJob.safeParse(response);
   if (parsed.success) return parsed.data;
   throw failure("invalid-answer", task, "the answer is no CronJob; check whether a proxy answers in the API's place");
 }

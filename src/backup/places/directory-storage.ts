@@ -81,7 +81,7 @@ async function* read(
   }
 }
 
-/** What file systems without links answer, such as SMB shares and mounted buckets. */
+/** The error codes of file systems without links, such as SMB shares and mounted buckets. */
 const NO_LINKS = new Set(["EPERM", "ENOTSUP", "EOPNOTSUPP", "ENOSYS"]);
 
 /** Unlike a rename, a hard link fails if the name is taken, so that two writers cannot both succeed. */

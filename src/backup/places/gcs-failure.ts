@@ -1,5 +1,5 @@
 import { NAME_TAKEN, NO_SUCH_OBJECT, type Refusal, type Verdict } from "../../cloud/cloud-failure.ts";
-import type { CloudAnswer } from "../../cloud/cloud-transport.ts";
+import type { CloudResponse } from "../../cloud/cloud-transport.ts";
 
 export type GcsTask = "list" | "read" | "write" | "point" | "remove";
 
@@ -40,7 +40,7 @@ export function explainGcs({ status, serviceCode }: Refusal, task: GcsTask, hasK
   return task === "list" || task === "write" ? NO_SUCH_BUCKET : NO_SUCH_OBJECT;
 }
 
-export function gcsErrorCodeOf({ text }: CloudAnswer): unknown {
+export function gcsErrorCodeOf({ text }: CloudResponse): unknown {
   try {
     return (JSON.parse(text) as { error: { errors: { reason?: unknown }[] } }).error.errors[0]?.reason;
   } catch {

@@ -1,5 +1,5 @@
 import { findCause, ExplainedError, Refusal, WRONG_SERVER } from "../../cloud/cloud-failure.ts";
-import { RESUME_INCOMPLETE, type CloudAnswer, type Send } from "../../cloud/cloud-transport.ts";
+import { RESUME_INCOMPLETE, type CloudResponse, type Send } from "../../cloud/cloud-transport.ts";
 import type { Part } from "./cloud-pieces.ts";
 
 /** A resumable upload that has begun. The SDK's own stream for it retries on timers that outlive an abort. */
@@ -10,7 +10,7 @@ export type Upload = {
   readonly signal: AbortSignal;
 };
 
-/** The last part comes with the MD5 of the whole, and its answer is the object's JSON. */
+/** The last part comes with the MD5 of the whole object, and its response is the object's JSON. */
 export async function sendPart({ url, send, signal }: Upload, part: Part, md5?: string): Promise<string> {
   const end = part.start + part.bytes.length;
   for (let start = part.start; ;) {
@@ -19,12 +19,12 @@ export async function sendPart({ url, send, signal }: Upload, part: Part, md5?: 
       ...(md5 === undefined ? {} : { "x-goog-hash": `md5=${md5}` }),
     };
     const body = part.bytes.subarray(start - part.start);
-    const answer = await send({ method: "PUT", url, headers, body, signal }).catch(explainLost);
-    if (answer.status !== RESUME_INCOMPLETE) {
-      if (part.isLast) return answer.text;
+    const response = await send({ method: "PUT", url, headers, body, signal }).catch(explainLost);
+    if (response.status !== RESUME_INCOMPLETE) {
+      if (part.isLast) return response.text;
       throw new ExplainedError("invalid-answer", "the server ended the upload before its last part", WRONG_SERVER);
     }
-    const kept = keptBytes(answer);
+    const kept = keptBytes(response);
     if (kept === end && !part.isLast) return "";
     if (kept <= start || kept > end)
       throw new ExplainedError("invalid-answer", `the server has kept ${kept} of ${end} bytes`, WRONG_SERVER);
@@ -33,7 +33,7 @@ export async function sendPart({ url, send, signal }: Upload, part: Part, md5?: 
 }
 
 /** Google may keep only the beginning of a part. */
-function keptBytes({ headers }: CloudAnswer): number {
+function keptBytes({ headers }: CloudResponse): number {
   const last = /^bytes=0-(\d+)$/u.exec(headers["range"] ?? "")?.[1];
   return last === undefined ? 0 : Number(last) + 1;
 }

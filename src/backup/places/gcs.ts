@@ -5,7 +5,7 @@ import type { Bucket, File } from "@google-cloud/storage";
 import { z } from "zod";
 import { cloudFailure, findCause, ExplainedError, Refusal, WRONG_SERVER } from "../../cloud/cloud-failure.ts";
 import { CLOUD_LIMITS, createTransport } from "../../cloud/cloud-transport.ts";
-import type { CloudAnswer, CloudLimits, Send } from "../../cloud/cloud-transport.ts";
+import type { CloudResponse, CloudLimits, Send } from "../../cloud/cloud-transport.ts";
 import { ANY_PROJECT, createGcsLogin, through, type GcsLoginOptions } from "../../cloud/google-login.ts";
 import { NoSuchObject } from "../../cloud/object-failures.ts";
 import type { FailureError } from "../../lib/failure.ts";
@@ -70,7 +70,7 @@ async function openBucket({ options, send, signal }: Call, silenceMs?: number): 
   type Init = { method?: string; headers: Headers; body?: string; responseType?: string };
   const carry = async (url: URL, { method = "GET", headers, body, responseType }: Init) => {
     const isDownload = responseType === "stream";
-    const answer = await send({
+    const response = await send({
       method,
       url: url.href,
       // Only a download may come packed: that is how an object with Content-Encoding: gzip comes as it is stored.
@@ -81,9 +81,9 @@ async function openBucket({ options, send, signal }: Call, silenceMs?: number): 
       silenceMs,
     });
     // The SDK would take a proxy's page with status 200 for an empty bucket, or for a removed object.
-    if (answer.text.trim() !== "") JSON.parse(answer.text);
-    const stream = answer.stream && asStored(answer.stream, answer.headers);
-    return { status: answer.status, headers: new Headers(answer.headers), body: stream, text: () => answer.text };
+    if (response.text.trim() !== "") JSON.parse(response.text);
+    const stream = response.stream && asStored(response.stream, response.headers);
+    return { status: response.status, headers: new Headers(response.headers), body: stream, text: () => response.text };
   };
   return new Storage({
     apiEndpoint: options.endpoint ?? GOOGLE,
@@ -95,7 +95,7 @@ async function openBucket({ options, send, signal }: Call, silenceMs?: number): 
 }
 
 /** Undoes packing that was done on the way. Unpacking cannot be undone, so it is an error. */
-function asStored(stream: Readable, headers: CloudAnswer["headers"]): Readable {
+function asStored(stream: Readable, headers: CloudResponse["headers"]): Readable {
   const [stored, sent] = [headers["x-goog-stored-content-encoding"], headers["content-encoding"]];
   if (!("x-goog-generation" in headers) || (stored === "gzip" && sent !== "gzip")) {
     stream.destroy();
@@ -187,7 +187,7 @@ async function beginUpload(call: Call, key: string): Promise<Upload & { readonly
     metadata: { contentType: "application/octet-stream" },
     preconditionOpts: { ifGenerationMatch: 0 },
   });
-  // The snapshot and the token go to the configured host, whichever one the answer names.
+  // The snapshot and the token go to the configured host, whichever one the response names.
   const { pathname, search } = new URL(location);
   return { file, url: `${new URL(endpoint).origin}${pathname}${search}`, send: call.send, signal: call.signal };
 }
@@ -197,17 +197,17 @@ const Uploaded = z.object({ generation: z.coerce.string(), size: z.coerce.number
 /** Google makes no object of bytes with another MD5. A server that does so all the same has it removed again. */
 async function finish(upload: Upload & { readonly file: File }, part: Part, md5: string): Promise<void> {
   const { file } = upload;
-  let answer: string;
+  let response: string;
   try {
-    answer = await sendPart(upload, part, md5);
+    response = await sendPart(upload, part, md5);
   } catch (error) {
     if (findCause(error, Refusal)?.status === 412) throw error;
-    // Perhaps only the answer was lost.
+    // Perhaps only the response was lost.
     const [found] = await file.getMetadata().catch(() => []);
     if (found?.md5Hash === md5) return;
     throw error;
   }
-  const { generation, size, md5Hash = md5 } = Uploaded.parse(JSON.parse(answer));
+  const { generation, size, md5Hash = md5 } = Uploaded.parse(JSON.parse(response));
   if (size === part.start + part.bytes.length && md5Hash === md5) return;
   const left = await file.delete({ ifGenerationMatch: generation }).then(
     () => "",
@@ -220,7 +220,7 @@ async function finish(upload: Upload & { readonly file: File }, part: Part, md5:
   );
 }
 
-/** Google copies for up to half a minute before it answers. */
+/** Google copies for up to half a minute before it responds. */
 const COPY_PATIENCE = 4;
 
 async function copy(call: Call, source: string, key: string): Promise<void> {
@@ -244,7 +244,7 @@ async function remove(call: Call, key: string): Promise<void> {
   }
 }
 
-/** Google answers 404 alike for a missing object and a missing bucket. A listing tells them apart. */
+/** Google returns 404 alike for a missing object and a missing bucket. A listing distinguishes them. */
 async function whatIsMissing(call: Call, error: unknown): Promise<unknown> {
   if (findCause(error, Refusal)?.status !== 404) return error;
   try {

@@ -4,7 +4,7 @@ import { followTlsFiles, type CurrentTls } from "../../lib/files/tls-files.ts";
 import type { Logger } from "../../lib/logger.ts";
 import { limitBody } from "../../lib/wire/limit-body.ts";
 import type { ProxyVariables } from "../../lib/wire/proxy.ts";
-import { loginFailure, UnusableAnswer, WRONG_SERVER } from "./s3-failure.ts";
+import { loginFailure, UnusableResponseError, WRONG_SERVER } from "./s3-failure.ts";
 
 export type S3Options = S3Login & {
   readonly name: string;
@@ -65,7 +65,7 @@ export type S3Session = Disposable & {
   readonly limits: S3Limits;
 };
 
-/** The answers of a `listing` are limited in size, and a `transfer` may take longer than the others. */
+/** The responses of a `listing` are limited in size, and a `transfer` may take longer than the others. */
 export type OpenS3 = (purpose: "listing" | "range" | "transfer", signal: AbortSignal) => Promise<S3Session>;
 
 /** The SDK is heavy, so it is only loaded at the first operation. */
@@ -112,6 +112,6 @@ async function connection({ proxies }: S3Options, limits: S3Limits, tls: Current
   };
 }
 
-function tooLarge(why: string): UnusableAnswer {
-  return new UnusableAnswer("too-large", why, WRONG_SERVER);
+function tooLarge(why: string): UnusableResponseError {
+  return new UnusableResponseError("too-large", why, WRONG_SERVER);
 }

@@ -3,13 +3,13 @@ import { Archived } from "../../cloud/object-failures.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { proxyFor, type ProxyVariables } from "../../lib/wire/proxy.ts";
 
-/** The server answered, but the answer cannot be used. */
-export class UnusableAnswer extends Error {
+/** The server responded, but the response cannot be used. */
+export class UnusableResponseError extends Error {
   readonly verdict: Verdict;
 
   constructor(...verdict: Verdict) {
     super(verdict[1]);
-    this.name = "UnusableAnswer";
+    this.name = "UnusableResponseError";
     this.verdict = verdict;
   }
 }
@@ -75,7 +75,7 @@ const LISTING: S3Task = { task: "list backups", does: "list it", needs: "s3:List
  */
 export function s3Failure(error: unknown, signal: AbortSignal, bucket: Bucket, task = LISTING): FailureError {
   if (error instanceof FailureError) return error;
-  // An abort in the middle of an answer looks like a broken connection.
+  // An abort in the middle of a response looks like a broken connection.
   const [reason, why, advice, mark] = signal.aborted ? STOPPED : verdictOn(error);
   const substitutions = { ...(task === LISTING ? OF_LISTING : OF_OBJECTS), do: task.does, rights: task.needs };
   const said = Object.entries(substitutions).reduce(
@@ -103,28 +103,28 @@ function proxyHint({ region, endpoint = `https://s3.${region}.amazonaws.com`, pr
 
 const OF_LISTING = { answer: "a listing", relief: "raise `refresh`", access: KEYS };
 
-/** The answer to HEAD has no body, so a missing right looks like a wrong key. */
+/** The response to HEAD has no body, so a missing permission looks like a wrong key. */
 const OF_OBJECTS = { answer: "that of S3", relief: "try again later", access: `${KEYS}, and allow them {rights}` };
 
 /** For an error of STS or of the credential chain, which `s3Failure` then puts into a sentence. */
-export function loginFailure(error: unknown, roleArn: string | undefined): UnusableAnswer {
+export function loginFailure(error: unknown, roleArn: string | undefined): UnusableResponseError {
   const { name, status = 0 } = factsOf(error);
   const login = roleArn === undefined ? "the login" : `the role ${roleArn}`;
   if (status >= 400 && status < 500) {
     const advice = "check the credentials, the role's trust policy and s3.externalId";
-    return new UnusableAnswer("denied", `STS refused ${login} (${saidBy(status, name)})`, advice);
+    return new UnusableResponseError("denied", `STS refused ${login} (${saidBy(status, name)})`, advice);
   }
   const [reason, why, advice] = verdictOn(error);
-  if (name === "CredentialsProviderError") return new UnusableAnswer(reason, why, advice);
+  if (name === "CredentialsProviderError") return new UnusableResponseError(reason, why, advice);
   const cause = reason === "invalid-answer" ? "the answer is not that of STS" : why;
-  return new UnusableAnswer(
+  return new UnusableResponseError(
     reason,
     `${login} failed: ${cause}`,
     "check the credentials' source and the way to STS (s3.stsEndpoint)",
   );
 }
 
-/** Undefined if the server did not answer. */
+/** Undefined if the server did not respond. */
 export function statusOf(error: unknown): number | undefined {
   return factsOf(error).status;
 }
@@ -149,7 +149,7 @@ function placeOf({ bucket, prefix, endpoint }: Bucket): string {
 }
 
 function verdictOn(error: unknown): Verdict {
-  if (error instanceof UnusableAnswer) return error.verdict;
+  if (error instanceof UnusableResponseError) return error.verdict;
   const { name, code, status } = factsOf(error);
   // The SDK also reports a reset connection as TimeoutError, so the code is checked before that name.
   const known = BY_NAME[name] ?? verdictOnConnection(error, TLS_ADVICE);
@@ -161,14 +161,14 @@ function verdictOn(error: unknown): Verdict {
   if (code !== "") return ["unreachable", `the connection failed (${code})`, NETWORK];
   if (status === undefined)
     return ["server-error", `the SDK failed with ${name || "no reason"}`, "report this as a bug"];
-  return verdictOnAnswer(status, saidBy(status, name));
+  return verdictOnResponse(status, saidBy(status, name));
 }
 
 function saidBy(status: number, name: string): string {
   return /^[A-Z][A-Za-z]+$/u.test(name) ? `${status} ${name}` : String(status);
 }
 
-function verdictOnAnswer(status: number, said: string): Verdict {
+function verdictOnResponse(status: number, said: string): Verdict {
   if (status < 300) return ["invalid-answer", "the answer is not {answer}", WRONG_SERVER];
   if (status === 401 || status === 403) return ["denied", `the server said ${said}`, "{access}"];
   if (status === 429 || status === 503) return ["rate-limited", `the server said ${said}`, "{relief}"];

@@ -1,7 +1,7 @@
 import { createHash, randomUUID } from "node:crypto";
 import type { CompletedPart, HeadObjectCommandOutput } from "@aws-sdk/client-s3";
 import type { S3Options, S3Session } from "./s3-client.ts";
-import { isMissing, isUnsupported, statusOf, UnusableAnswer } from "./s3-failure.ts";
+import { isMissing, isUnsupported, statusOf, UnusableResponseError } from "./s3-failure.ts";
 
 /** One multipart upload. Its object does not exist until it is completed. */
 type Upload = { readonly Bucket: string; readonly Key: string; readonly UploadId: string | undefined };
@@ -36,7 +36,7 @@ export async function uploadObject(s3: S3Session, Key: string, content: AsyncIte
     try {
       await completeUnlessThere(s3, upload, parts);
     } catch (error) {
-      // If only the answer was lost, the SDK's second attempt finds the upload gone or the name taken.
+      // If only the response was lost, the SDK's second attempt finds the upload gone or the name taken.
       const stored = await head(s3, Key).catch(() => undefined);
       if (stored?.Metadata?.[MARK] !== mark) throw error;
     }
@@ -132,8 +132,8 @@ async function head({ sdk, client, Bucket, sending }: S3Session, Key: string): P
   return await client.send(new sdk.HeadObjectCommand({ Bucket, Key }), sending);
 }
 
-function nameTaken(): UnusableAnswer {
-  return new UnusableAnswer("refused", "there is an object of this name", "choose another name");
+function nameTaken(): UnusableResponseError {
+  return new UnusableResponseError("refused", "there is an object of this name", "choose another name");
 }
 
 /** The server makes the copy, so no byte passes through sealwatch. */
@@ -178,7 +178,7 @@ async function removeIfGarbled(
     () => "it was removed; update the server",
     () => "remove it, and update the server",
   );
-  throw new UnusableAnswer("invalid-answer", `the server's copy differs from the original`, outcome);
+  throw new UnusableResponseError("invalid-answer", `the server's copy differs from the original`, outcome);
 }
 
 async function abortOnFailure({ sdk, client, limits }: S3Session, upload: Upload, run: () => Promise<void>) {

@@ -4,7 +4,7 @@ import type { BackupObject } from "../listing.ts";
 import { watchContent, type BackupStorage, type StoringPlace } from "../place.ts";
 import { createBucketPlace } from "./bucket.ts";
 import { createS3Opener, type OpenS3, type S3Options, type S3Session } from "./s3-client.ts";
-import { isMissing, s3Failure, UnusableAnswer, WRONG_SERVER, type S3Task } from "./s3-failure.ts";
+import { isMissing, s3Failure, UnusableResponseError, WRONG_SERVER, type S3Task } from "./s3-failure.ts";
 import { copyObject, uploadObject } from "./s3-upload.ts";
 
 /**
@@ -78,15 +78,15 @@ async function* pages(
 }
 
 /** Requires `IsTruncated` on each page: otherwise a proxy's HTML with status 200 would look like an empty bucket. */
-async function* checked(answers: AsyncIterable<ListObjectsV2CommandOutput>, mostPages: number) {
+async function* checked(responses: AsyncIterable<ListObjectsV2CommandOutput>, mostPages: number) {
   let count = 0;
   let token: string | undefined;
-  for await (const { Contents = [], IsTruncated, NextContinuationToken } of answers) {
+  for await (const { Contents = [], IsTruncated, NextContinuationToken } of responses) {
     if (IsTruncated === undefined)
-      throw new UnusableAnswer("invalid-answer", "the answer is not a listing", WRONG_SERVER);
+      throw new UnusableResponseError("invalid-answer", "the answer is not a listing", WRONG_SERVER);
     // The SDK would treat this as the last page, or request the same page until the limit.
     if (IsTruncated && (!NextContinuationToken || NextContinuationToken === token))
-      throw new UnusableAnswer(
+      throw new UnusableResponseError(
         "invalid-answer",
         "the listing is truncated but has no new continuation token",
         WRONG_SERVER,
@@ -95,13 +95,17 @@ async function* checked(answers: AsyncIterable<ListObjectsV2CommandOutput>, most
     yield Contents;
     count += 1;
     if (IsTruncated && count === mostPages)
-      throw new UnusableAnswer("too-large", `it has more than ${mostPages} pages of objects`, "narrow s3.prefix");
+      throw new UnusableResponseError(
+        "too-large",
+        `it has more than ${mostPages} pages of objects`,
+        "narrow s3.prefix",
+      );
   }
 }
 
 function toObject({ Key, LastModified, Size, ETag }: S3Object): BackupObject {
   if (Key === undefined || LastModified === undefined || Size === undefined) {
-    throw new UnusableAnswer("invalid-answer", "an object has no key, time or size", WRONG_SERVER);
+    throw new UnusableResponseError("invalid-answer", "an object has no key, time or size", WRONG_SERVER);
   }
   return { name: Key, modifiedMs: LastModified.getTime(), sizeBytes: Size, content: ETag };
 }
@@ -118,7 +122,7 @@ async function* read(
     const Range = range && `bytes=${range.start}-${range.start + range.length - 1}`;
     const { Body, ContentRange } = await client.send(new sdk.GetObjectCommand({ Bucket, Key, Range }), sending);
     if (range !== undefined && range.start > 0 && ContentRange === undefined)
-      throw new UnusableAnswer("refused", "the server ignores ranges", WRONG_SERVER);
+      throw new UnusableResponseError("refused", "the server ignores ranges", WRONG_SERVER);
     yield* Body as AsyncIterable<Uint8Array>;
   } catch (error) {
     const failure = s3Failure(error, signal, options, { task: `read ${Key}`, does: "read it", needs: "s3:GetObject" });

@@ -1,6 +1,6 @@
 import { NotWhole } from "./not-whole.ts";
 
-/** Reads a stream in the portions that its parser asks for. `some` and `take` throw `NotWhole` at its end. */
+/** Reads a stream in the portions that its parser requests. `some` and `take` throw `NotWhole` at its end. */
 export type ByteReader = {
   /** Up to so many of the next bytes, which stay unread; fewer only if the stream ends. */
   readonly peek: (length: number) => Promise<Buffer>;

@@ -37,7 +37,7 @@ export type AgentOptions = Job & {
 const FIRST_PAUSE_MS = 15_000;
 const LONGEST_PAUSE_MS = 1_800_000;
 
-/** How often the lock is asked for while another replica has it, or the store is away. */
+/** How often the lock is requested while another replica has it, or the store is unavailable. */
 const LOCK_POLL_MS = 5000;
 
 /** How often the clock is read between two periods, to notice a jump. */
@@ -56,7 +56,7 @@ export class SnapshotAgent {
   readonly #stopping = new AbortController();
   readonly #life: Promise<void>;
   #state: AgentState;
-  /** When the turn goes ahead without the lock; undefined while the store answers. */
+  /** When the iteration goes ahead without the lock; undefined while the store is available. */
   #storeDeadline: Timestamp | undefined;
 
   constructor(options: AgentOptions) {
@@ -101,7 +101,7 @@ export class SnapshotAgent {
     }
   }
 
-  /** The lock is the cluster's, so that two destinations never ask the node at the same time. */
+  /** The lock is the cluster's, so that two destinations never call the node at the same time. */
   async #underLock(): Promise<"done" | "failed" | "waiting"> {
     if (this.#stopping.signal.aborted) return "waiting";
     let lock: KeptLock | undefined;

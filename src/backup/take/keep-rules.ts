@@ -9,7 +9,7 @@ type Counting<T> = {
   readonly everyMs: number;
   /** Some may be another schedule's. `last` then counts periods, so that hourly snapshots do not use up a daily rule. */
   readonly isMixed: boolean;
-  /** Asked only where the answer matters, because it may download the snapshot. */
+  /** Called only where the result matters, because it may download the snapshot. */
   readonly isIntact: (snapshot: T) => Promise<boolean>;
 };
 
@@ -26,10 +26,10 @@ const TIERS: readonly (readonly [name: keyof Keep, slotOf: (at: Timestamp) => nu
 ];
 
 /**
- * Names the rules that keep each snapshot, given the newest first. SAFETY: only an intact one uses up a rule or ages the
- * others. Any other is kept for as long as it would be if it were intact.
+ * Names the rules that keep each snapshot, given the newest first. SAFETY: only an intact one uses up a rule or ages
+ * the others. Any other is kept for as long as it would be if it were intact.
  *
- * No clock is asked. Tiers count only slots that have a snapshot. For `days`, a snapshot ages by the gaps between those
+ * No clock is read. Tiers count only slots that have a snapshot. For `days`, a snapshot ages by the gaps between those
  * that follow it, and a gap counts for at most a day, or one period if that is longer. So neither a clock that jumps
  * ahead nor a long outage lets the whole history expire at once.
  */

@@ -29,7 +29,7 @@ export async function movePointer(turn: Turn, { name, sizeBytes }: Held): Promis
   }
 }
 
-/** A gzip ends with the checksum of its content. One more byte is asked for, to notice a longer file. */
+/** A gzip ends with the checksum of its content. One more byte is requested, to notice a longer file. */
 const END_BYTES = 64;
 
 async function readEnd({ storage, signal }: Turn, key: string, bytes: number): Promise<string | undefined> {

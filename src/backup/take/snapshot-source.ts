@@ -8,7 +8,7 @@ import type { SnapshotSource } from "./take-snapshot.ts";
 
 type SourceOptions = {
   readonly name: string;
-  /** Asked at each use, because a reload may replace it. */
+  /** Called at each use, because a reload may replace it. */
   readonly cluster: () => VaultCluster;
   /** Lends the cluster with the token that may read snapshots. */
   readonly withLogin: <T>(use: (cluster: VaultCluster) => Promise<T>) => Promise<T>;

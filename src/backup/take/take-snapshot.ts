@@ -9,9 +9,9 @@ type Options = { readonly signal: AbortSignal };
 /** A cluster, as far as snapshots need it. The methods throw `FailureError`. */
 export type SnapshotSource = {
   readonly cluster: string;
-  /** The pinned or remembered id; only without one are the nodes asked. Undefined if none of them tells. */
+  /** The pinned or remembered id; only without one are the nodes queried. Undefined if none of them reports it. */
   readonly clusterId: (options: Options) => Promise<string | undefined>;
-  /** Asks the active node, and no node of another cluster. The stream and the login end when `use` does. */
+  /** Calls the active node, and no node of another cluster. The stream and the login end when `use` does. */
   readonly withSnapshot: <T>(
     options: Options,
     use: (origin: Omit<SnapshotOrigin, "takenAt">, body: AsyncIterable<Uint8Array>) => Promise<T>,

@@ -14,14 +14,14 @@ const SHOWN_HASH = 12;
 const MOST_ROWS = 50;
 const MOST_PATHS = 20;
 
-export function foundText(answer: SearchResult): readonly string[] {
-  const { found } = answer;
+export function foundText(result: SearchResult): readonly string[] {
+  const { found } = result;
   const { actors } = found;
   const rows = actors.slice(0, MOST_ROWS).map(rowOf);
   const head = ["accessor", "display name", "entity", "requests", "errors", "first", "last", "mounts", "operations"];
   return [
     summary(found),
-    ...notesOf(answer).map(clean),
+    ...notesOf(result).map(clean),
     ...(rows.length === 0 ? [] : table([head, ...rows])),
     ...actors.slice(0, MOST_ROWS).flatMap(detailOf),
     ...(actors.length > MOST_ROWS ? [`and ${actors.length - MOST_ROWS} more; --json has all`] : []),
@@ -29,8 +29,8 @@ export function foundText(answer: SearchResult): readonly string[] {
 }
 
 /** Plain accessors are shortened here too. */
-export function foundJson(answer: SearchResult): unknown {
-  const { found, values } = answer;
+export function foundJson(result: SearchResult): unknown {
+  const { found, values } = result;
   const { span } = found;
   return {
     ...found,
@@ -39,7 +39,7 @@ export function foundJson(answer: SearchResult): unknown {
       values === undefined
         ? null
         : { count: values.count, missing: values.missing, writtenBy: values.writtenBy ?? null },
-    notes: notesOf(answer).map((note) => note.trimStart()),
+    notes: notesOf(result).map((note) => note.trimStart()),
     actors: found.actors.map(({ first, last, issued, ...actor }) => ({
       ...actor,
       accessor: shownAccessor(actor.accessor, Infinity),

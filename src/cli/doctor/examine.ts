@@ -80,8 +80,8 @@ export type ClusterExam = {
   readonly backups: readonly BackupExam[];
 };
 
-async function outcome<T>(answer: Promise<T>): Promise<Outcome<T>> {
-  return await answer.then(
+async function outcome<T>(pending: Promise<T>): Promise<Outcome<T>> {
+  return await pending.then(
     (value) => ({ value }),
     (error: unknown) => ({ failure: toFailure(error) }),
   );
@@ -116,11 +116,11 @@ export type ExaminationOptions = {
   readonly wantsStandbyMetrics: boolean;
   readonly clock: Clock;
   readonly timers: Timers;
-  /** Called when a node is slow to answer, so that the user knows what doctor is waiting for. */
+  /** Called when a node is slow to respond, so that the user knows what doctor is waiting for. */
   readonly onSlow: (node: string) => void;
 };
 
-/** Timeout per call. The answers are a few kilobytes, so a slower node is itself a finding. */
+/** Timeout per call. The responses are a few kilobytes, so a slower node is itself a finding. */
 const CALL_MS = 3000;
 
 /** Timeout for probing a node; each of the probe's calls gets a little more than half of it. */
@@ -205,12 +205,12 @@ async function observeNode(
   const [probe] = await probeNodes({ cluster: alone, clock, timeoutMs: PROBE_MS, signal: limits.signal });
   cancelNotice();
   if (probe === undefined) throw new Error(`there is no probe of ${node.name}`);
-  const answers = probe.failure === undefined;
-  const openMetrics = answers ? await outcome(nativeSamples(withoutToken(node), METRIC_NAMES, limits)) : undefined;
+  const responds = probe.failure === undefined;
+  const openMetrics = responds ? await outcome(nativeSamples(withoutToken(node), METRIC_NAMES, limits)) : undefined;
   return { probe, openMetrics };
 }
 
-/** If every node has just answered and now none does, it may be this process that stalled. */
+/** If every node has just responded and now none does, it may be this process that stalled. */
 async function diagnoseAfter(
   probes: readonly NodeProbe[],
   { cluster, diagnose }: ExaminationOptions,

@@ -17,11 +17,11 @@ export async function checkKubernetes(
   const options = { signal: new AbortController().signal };
   const grants = grantsFor([...new Set(kubernetesNeedsFor(policySources(inUse), settings))], settings);
   try {
-    const [set, answers] = await Promise.all([
+    const [set, permissions] = await Promise.all([
       workload.statefulSet(options),
       Promise.all(grants.map(async (grant) => await workload.may(grant, options))),
     ]);
-    const missing = grants.filter((_, index) => answers[index] !== true);
+    const missing = grants.filter((_, index) => permissions[index] !== true);
     const verdicts = [
       ...missing.map(evaluateMissingGrant),
       ...evaluateNames(workload, set, nodes),

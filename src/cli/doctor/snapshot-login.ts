@@ -14,7 +14,7 @@ import { notTried } from "./rule.ts";
 
 const CALL_MS = 3000;
 
-/** For each destination with `take`, asks the active node whether its login may take a snapshot. Takes none. */
+/** For each destination with `take`, checks on the active node whether its login may take a snapshot. Takes none. */
 export async function checkSnapshotLogins(
   { config, active, evaluation }: Pick<ClusterExam, "config" | "active" | "evaluation">,
   cluster: VaultCluster,

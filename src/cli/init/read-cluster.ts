@@ -16,7 +16,7 @@ export type Found = Pick<ClusterConfig, "tls" | "namespace"> & {
   readonly version: string;
   readonly clusterId: string;
   readonly clusterName: string;
-  /** The nodes that answer at their own addresses, or else the one address that was given. */
+  /** The nodes that respond at their own addresses, or else the one address that was given. */
   readonly nodes: readonly NodeEntry[];
   /** How many nodes the cluster has; a string says why it did not list them. */
   readonly size: number | string;

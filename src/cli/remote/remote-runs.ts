@@ -5,7 +5,7 @@ import { readToken } from "../../lib/files/read-secret.ts";
 import type { Actor } from "../../people/access/person.ts";
 import type { Offer } from "../../runbook/request/read-request.ts";
 import type { RunEvent } from "../../runs/engine/events.ts";
-import type { ListedRun, LoadedRun, RunAnswer } from "../../runs/runner/ports.ts";
+import type { ListedRun, LoadedRun, RunResponse } from "../../runs/runner/ports.ts";
 import type { Io } from "../io.ts";
 import type { RemoteTerminal, RunAccess } from "../run/run-access.ts";
 import { savedSignIn } from "./saved-sign-in.ts";
@@ -13,7 +13,7 @@ import { openServerApi, serverUrl, type ServerApi } from "./server-api.ts";
 
 const POLL_MS = 1000;
 
-/** The runs of a server, through its API. The server carries them, and knows by the token who asks. */
+/** The runs of a server, through its API. The server executes them, and identifies the user by the token. */
 export function openRemoteRuns({ io, env, idTokenFile, ...terminal }: RemoteTerminal): RunAccess {
   const server = serverUrl(terminal.server);
   const token =
@@ -23,8 +23,8 @@ export function openRemoteRuns({ io, env, idTokenFile, ...terminal }: RemoteTerm
   const api = openServerApi(server, env, token);
   const known = new Map<string, LoadedRun>();
   let isFollowing = false;
-  const post = async (path: string, body: object): Promise<RunAnswer> =>
-    (await api.post<RunAnswer>(path, body)) ?? { ok: false, code: "no-such-run", why: "there is no such run" };
+  const post = async (path: string, body: object): Promise<RunResponse> =>
+    (await api.post<RunResponse>(path, body)) ?? { ok: false, code: "no-such-run", why: "there is no such run" };
   return {
     runs: {
       // While it follows, it shows what was last heard, so that a restart of the server does not end it.
@@ -35,11 +35,11 @@ export function openRemoteRuns({ io, env, idTokenFile, ...terminal }: RemoteTerm
       },
       summaries: async ({ limit }) => (await api.get<readonly ListedRun[]>(`runs?limit=${limit}`)) ?? [],
       start: async ({ by: _by, origin: _origin, ...request }) => await post("runs", request),
-      ask: async ({ by: _by, runId, ...request }) => {
-        const answer = await post(pathOf(runId), request);
+      request: async ({ by: _by, runId, ...request }) => {
+        const response = await post(pathOf(runId), request);
         // The prompt must not ask again for what was just answered.
-        if (answer.ok && isFollowing) await renew(api, known, runId).catch(() => false);
-        return answer;
+        if (response.ok && isFollowing) await renew(api, known, runId).catch(() => false);
+        return response;
       },
       subscribe: (listener) => {
         const ended = new AbortController();
@@ -68,7 +68,7 @@ function pathOf(runId: string): string {
   return `runs/${encodeURIComponent(runId)}`;
 }
 
-/** Returns whether the run has changed. An answer that was overtaken by a later one is dropped. */
+/** Returns whether the run has changed. A response that was overtaken by a later one is dropped. */
 async function renew(api: ServerApi, known: Map<string, LoadedRun>, runId: string): Promise<boolean> {
   const loaded = await api.get<LoadedRun>(`${pathOf(runId)}?seen=${known.get(runId)?.version}`);
   if (loaded === undefined || loaded.version <= (known.get(runId)?.version ?? 0)) return false;
@@ -83,7 +83,7 @@ type Following = {
   readonly listener: (runId: string) => void;
 };
 
-/** Says when the server stops answering, because a quiet terminal would look like a quiet run. */
+/** Reports when the server stops responding, because a quiet terminal would look like a quiet run. */
 async function follow({ api, io, known, listener }: Following, signal: AbortSignal): Promise<void> {
   const renewAll = async (): Promise<void> => {
     for (const runId of known.keys()) if (await renew(api, known, runId)) listener(runId);

@@ -10,7 +10,7 @@ import type { Env } from "../settings.ts";
 /** A running sealwatch's `/api`. Both calls throw `FailureError`, and give undefined for "not there" or "unchanged". */
 export type ServerApi = {
   readonly get: <T>(path: string) => Promise<T | undefined>;
-  /** Never repeated: the server may have taken a request whose answer was lost. */
+  /** Never repeated: the server may have taken a request whose response was lost. */
   readonly post: <T>(path: string, body: object) => Promise<T | undefined>;
 };
 
@@ -38,7 +38,7 @@ export function openServerApi(server: string, env: Env, readToken?: () => Promis
     { proxy: server.startsWith("https:") ? "environment" : "none" },
     { section: "--server", environment: { env }, connectMs: 5000, advice: TLS_ADVICE },
   );
-  const ask = async <T>(path: string, body?: object): Promise<T | undefined> => {
+  const callApi = async <T>(path: string, body?: object): Promise<T | undefined> => {
     const token = await readToken?.();
     const headers = {
       accept: "application/json",
@@ -46,7 +46,7 @@ export function openServerApi(server: string, env: Env, readToken?: () => Promis
       ...(token && { authorization: `Bearer ${token.reveal()}` }),
     };
     const request = { url: `${server}/api/${path}`, headers, timeoutMs: TIMEOUT_MS, maxBytes: MOST_BYTES };
-    const answer = await client
+    const response = await client
       .send(
         body === undefined ? { ...request, method: "GET" } : { ...request, method: "POST", body: JSON.stringify(body) },
       )
@@ -57,16 +57,16 @@ export function openServerApi(server: string, env: Env, readToken?: () => Promis
           body === undefined || isUnsent ? message : why + UNCLEAR,
         );
       });
-    return read(answer, server, body !== undefined) as T | undefined;
+    return read(response, server, body !== undefined) as T | undefined;
   };
-  return { get: async (path) => await ask(path), post: async (path, body) => await ask(path, body) };
+  return { get: async (path) => await callApi(path), post: async (path, body) => await callApi(path, body) };
 }
 
 const Refusal = z.object({ error: z.string(), code: z.string().optional() });
 
 const UNCLEAR = "; it may have taken the request, so look at `sealwatch runs` before you repeat it";
 
-/** 409 is the engine's refusal, which is an answer like any other. */
+/** 409 is the engine's refusal, which is a response like any other. */
 function read({ statusCode, text }: WireResponse, server: string, isChange: boolean): unknown {
   if (statusCode === 204) return undefined;
   const json = parseJson(text);

@@ -20,7 +20,12 @@ type Terminal = RunTerminal | RemoteTerminal;
 export type MakeRequest = (run: LoadedRun["run"], by: Actor) => Promise<RunRequest | undefined> | RunRequest;
 
 /** Sends the user's answer to a run. Another process may be executing that run. */
-export async function askRun(terminal: Terminal, runId: string, make: MakeRequest, json = false): Promise<number> {
+export async function sendRunRequest(
+  terminal: Terminal,
+  runId: string,
+  make: MakeRequest,
+  json = false,
+): Promise<number> {
   return await withRuns(terminal, async (access) => await send(terminal.io, access, { runId, make, json }));
 }
 
@@ -34,9 +39,9 @@ async function send(io: Io, access: RunAccess, { runId, make, json }: Sent): Pro
   const request = await make(loaded.run, by);
   if (request === undefined) return EXIT.failed;
   // Identify the user again: their role may have changed while they were typing.
-  const answer = await runs.ask({ ...request, by: await who() });
-  if (!answer.ok) return refused(io, answer, json);
-  io.out(json ? JSON.stringify({ ...answer, by: by.name }) : `${by.name}: taken`);
+  const result = await runs.request({ ...request, by: await who() });
+  if (!result.ok) return refused(io, result, json);
+  io.out(json ? JSON.stringify({ ...result, by: by.name }) : `${by.name}: taken`);
   return EXIT.fine;
 }
 
@@ -136,7 +141,7 @@ export async function attachFile(
   }
   const kept = evidence.text === undefined ? "its digest" : "its digest and its text";
   terminal.io.err(`${evidence.name}: ${evidence.bytes} bytes, sha256:${evidence.sha256}; kept: ${kept}`);
-  return await askRun(terminal, runId, (_run, by) => ({ type: "attach", runId, by, ...evidence }), json);
+  return await sendRunRequest(terminal, runId, (_run, by) => ({ type: "attach", runId, by, ...evidence }), json);
 }
 
 /** Streams the file, so that a large one is never held in memory. */

@@ -11,7 +11,7 @@ type Chosen = { readonly runbook: string; readonly inputs: Readonly<Record<strin
 type Refusal = { readonly why: string; readonly code: "inputs" | "no-such-runbook" };
 
 /** `flags` are repeated in a suggested command, so that a dry run is never copied as a real one. */
-type Asker = { readonly io: Io; readonly signal: AbortSignal; readonly flags: readonly string[] };
+type PromptContext = { readonly io: Io; readonly signal: AbortSignal; readonly flags: readonly string[] };
 
 const MOST_HITS = 8;
 const DECLINED: Refusal = { why: "nothing was started", code: "inputs" };
@@ -23,15 +23,15 @@ const DECLINED: Refusal = { why: "nothing was started", code: "inputs" };
 export async function chooseRun(
   words: readonly string[],
   offer: Offer | undefined,
-  asker: Asker,
+  context: PromptContext,
 ): Promise<Chosen | Refusal> {
   const literal = readLiterally(words);
   if (offer === undefined || words.some((word) => findSecret(word) !== undefined)) return literal;
   const request = readRequest(words, offer);
   if (request.kind === "hits") {
     if (request.hits.length === 0) return "why" in literal ? { runbook: words.join(" "), inputs: {} } : literal;
-    const hit = await pick(request.hits.slice(0, MOST_HITS), request.searched.join(" "), asker);
-    return "why" in hit ? hit : await confirm(hit, offer, asker);
+    const hit = await pick(request.hits.slice(0, MOST_HITS), request.searched.join(" "), context);
+    return "why" in hit ? hit : await confirm(hit, offer, context);
   }
   const [mistake] = request.mistakes;
   if (request.isById && mistake !== undefined) {
@@ -43,8 +43,8 @@ export async function chooseRun(
       inputs: withDefaults(request.runbook, { ...request.inputs, ...literal.inputs }, offer.clusters),
     };
   }
-  if (request.isExact) return await complete(request, offer, asker);
-  const answer = await confirm(request, offer, asker);
+  if (request.isExact) return await complete(request, offer, context);
+  const answer = await confirm(request, offer, context);
   return "why" in answer && !request.isById ? { ...answer, code: "no-such-runbook" } : answer;
 }
 
@@ -60,7 +60,11 @@ function readLiterally([runbook = "", ...assignments]: readonly string[]): Chose
   return { runbook, inputs };
 }
 
-async function pick(hits: readonly Candidate[], typed: string, { io, signal }: Asker): Promise<Candidate | Refusal> {
+async function pick(
+  hits: readonly Candidate[],
+  typed: string,
+  { io, signal }: PromptContext,
+): Promise<Candidate | Refusal> {
   if (!io.interactive) {
     const ids = hits.map(({ runbook }) => `"${runbook.id}"`).join(" or ");
     return { why: `there is no runbook "${typed}"; did you mean ${ids}?`, code: "no-such-runbook" };
@@ -71,11 +75,11 @@ async function pick(hits: readonly Candidate[], typed: string, { io, signal }: A
   return hits[Number(answer) - 1] ?? hits.find(({ runbook }) => runbook.id === answer) ?? DECLINED;
 }
 
-async function confirm(found: Candidate, offer: Offer, asker: Asker): Promise<Chosen | Refusal> {
-  const { io, signal, flags } = asker;
+async function confirm(found: Candidate, offer: Offer, context: PromptContext): Promise<Chosen | Refusal> {
+  const { io, signal, flags } = context;
   const ignored = found.mistakes.map((each) => ("word" in each ? `"${each.word}"` : `${each.input} (${each.why})`));
   if (ignored.length > 0) io.err(`Ignored: ${ignored.join(", ")}`);
-  const chosen = await complete(found, offer, asker);
+  const chosen = await complete(found, offer, context);
   if ("why" in chosen) return chosen;
   const given = Object.entries(chosen.inputs).map(([name, value]) => `${name}=${shellWord(value)}`);
   const open = required(found, chosen.inputs).map((name) => `${name}=<${name}>`);
@@ -90,7 +94,7 @@ function required({ runbook }: Candidate, inputs: Chosen["inputs"]): readonly st
 }
 
 /** Adds the only cluster, and asks a person for what is missing. In a script, the run service says what that is. */
-async function complete(found: Candidate, { clusters }: Offer, asker: Asker): Promise<Chosen | Refusal> {
+async function complete(found: Candidate, { clusters }: Offer, context: PromptContext): Promise<Chosen | Refusal> {
   const { runbook } = found;
   const inputs = { ...found.inputs };
   const implied = new Map(Object.entries(withDefaults(runbook, inputs, clusters)));
@@ -106,10 +110,10 @@ async function complete(found: Candidate, { clusters }: Offer, asker: Asker): Pr
           name,
           input,
           among.map((each) => each.name),
-          asker,
+          context,
         )));
     if (value !== undefined) inputs[name] = value;
-    else if (asker.io.interactive) return { why: `input "${name}" is missing`, code: "inputs" };
+    else if (context.io.interactive) return { why: `input "${name}" is missing`, code: "inputs" };
   }
   return { runbook: runbook.id, inputs };
 }
@@ -118,7 +122,7 @@ async function askFor(
   name: string,
   input: Input,
   names: readonly string[],
-  { io, signal }: Asker,
+  { io, signal }: PromptContext,
 ): Promise<string | undefined> {
   if (!io.interactive) return undefined;
   const options = input.type === "enum" ? input.options : names;

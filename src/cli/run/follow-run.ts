@@ -11,7 +11,7 @@ import { renderRun } from "./render-run.ts";
 /** `signal` stops following; the run stays open. */
 type FollowOptions = {
   readonly io: Io;
-  readonly runs: Pick<RunService, "get" | "summaries" | "ask" | "subscribe">;
+  readonly runs: Pick<RunService, "get" | "summaries" | "request" | "subscribe">;
   /** Prints every step, not only what people need. */
   readonly details?: boolean | undefined;
   /** Returns the user with their current role; called again for every answer. */
@@ -35,12 +35,12 @@ export async function followRun(runId: string, options: FollowOptions): Promise<
       if (loaded === undefined) return EXIT.badInput;
       await print(loaded, printed, options);
       if (loaded.run.status === "finished") return WELL.has(loaded.run.result) ? EXIT.fine : EXIT.failed;
-      const asking = new AbortController();
-      const question = ask(loaded, options, AbortSignal.any([asking.signal, options.signal])).catch((error: unknown) =>
-        reportFailure(options.io, error),
+      const prompting = new AbortController();
+      const question = promptUser(loaded, options, AbortSignal.any([prompting.signal, options.signal])).catch(
+        (error: unknown) => reportFailure(options.io, error),
       );
       await Promise.race([changes.next(), question, aborted(options.signal)]);
-      asking.abort();
+      prompting.abort();
     }
     options.io.err(`the run stays open; continue with: sealwatch follow ${runId}`);
     return EXIT.failed;
@@ -69,7 +69,7 @@ async function print({ run }: LoadedRun, printed: Printed, { io, runs, details }
 }
 
 /** Prompts for a decision and sends it to the run. If there is nothing to ask, waits until `signal` aborts. */
-async function ask({ run }: LoadedRun, { io, runs, who }: FollowOptions, signal: AbortSignal): Promise<void> {
+async function promptUser({ run }: LoadedRun, { io, runs, who }: FollowOptions, signal: AbortSignal): Promise<void> {
   const view = viewRun(run);
   const choices = view.choices.filter((choice) => ASKABLE.includes(choice));
   const step = view.currentStep;
@@ -87,14 +87,23 @@ async function ask({ run }: LoadedRun, { io, runs, who }: FollowOptions, signal:
     return;
   }
   const isUnknown = choices.includes("mark-done");
-  const asked: Asked = { io, signal, runId: run.id, step, who, choices, isUnknown, expected: expectedAnswer(view) };
-  const request = await requestFor(answer.trim(), run, asked);
+  const context: PromptContext = {
+    io,
+    signal,
+    runId: run.id,
+    step,
+    who,
+    choices,
+    isUnknown,
+    expected: expectedAnswer(view),
+  };
+  const request = await requestFor(answer.trim(), run, context);
   if (request === undefined) return;
-  const result = await runs.ask("step" in request ? { ...request, ...stepTarget(run, request.step) } : request);
+  const result = await runs.request("step" in request ? { ...request, ...stepTarget(run, request.step) } : request);
   if (!result.ok) io.err(`  ${result.why}`);
 }
 
-type Asked = {
+type PromptContext = {
   readonly io: Io;
   readonly signal: AbortSignal;
   readonly runId: string;
@@ -106,22 +115,22 @@ type Asked = {
   readonly expected: string;
 };
 
-async function requestFor(typed: string, run: OpenRun, asked: Asked): Promise<RunRequest | undefined> {
-  const { io, runId, who, choices } = asked;
+async function requestFor(typed: string, run: OpenRun, context: PromptContext): Promise<RunRequest | undefined> {
+  const { io, runId, who, choices } = context;
   const meant = readReply(typed, run, choices);
   if (meant === undefined) {
     if (typed !== "") io.err("  that is not one of the choices");
     return undefined;
   }
   if ("backTo" in meant) return { type: "change-answer", runId, step: meant.backTo, by: await who() };
-  return "value" in meant ? await answerRequest(meant.value, asked) : await choiceRequest(meant.choice, asked);
+  return "value" in meant ? await answerRequest(meant.value, context) : await choiceRequest(meant.choice, context);
 }
 
-async function choiceRequest(choice: RunChoice, asked: Asked): Promise<RunRequest | undefined> {
-  const { runId, step, who, isUnknown } = asked;
+async function choiceRequest(choice: RunChoice, context: PromptContext): Promise<RunRequest | undefined> {
+  const { runId, step, who, isUnknown } = context;
   if (choice === "confirm-manual" || choice === "reopen" || (choice === "retry" && !isUnknown))
     return { type: choice, runId, step, by: await who() };
-  const reason = await askText("reason", asked);
+  const reason = await askText("reason", context);
   if (reason === undefined) return undefined;
   const by = await who();
   if (choice === "abort") return { type: "abort", runId, by, reason };
@@ -130,13 +139,13 @@ async function choiceRequest(choice: RunChoice, asked: Asked): Promise<RunReques
     : undefined;
 }
 
-async function answerRequest(given: string, asked: Asked): Promise<RunRequest | undefined> {
-  const { runId, step, who, expected } = asked;
-  const value = given === "" ? await askText(`answer (${expected})`, asked) : given;
+async function answerRequest(given: string, context: PromptContext): Promise<RunRequest | undefined> {
+  const { runId, step, who, expected } = context;
+  const value = given === "" ? await askText(`answer (${expected})`, context) : given;
   return value === undefined ? undefined : { type: "answer", runId, step, by: await who(), value };
 }
 
-async function askText(what: string, { io, signal }: Asked): Promise<string | undefined> {
+async function askText(what: string, { io, signal }: PromptContext): Promise<string | undefined> {
   const typed = (await io.ask(`  ${what}? `, signal))?.trim();
   if (typed !== undefined && typed !== "") return typed;
   io.err(what === "reason" ? "  a reason is needed" : "  an answer is needed");

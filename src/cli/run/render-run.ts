@@ -126,7 +126,7 @@ function helpLines(run: OpenRun, styled: boolean): readonly RunLine[] {
   });
 }
 
-/** Who asks and why, and that a drill is real. */
+/** Says who requested the change and why, and that a drill is real. */
 export function motionLines(run: AnyRun, gate: Gate): readonly string[] {
   const { who, why } = motionOf(run, gate);
   return [
@@ -142,7 +142,7 @@ function renderGate(record: GateRecord, run: AnyRun, draw: Draw): readonly RunLi
   const who = gate.notTheStarter
     ? ", not from the starter or the person in charge; another person runs"
     : `; the starter${gate.groups.length === 0 ? "" : ", if in that group,"} may agree, or any other responder`;
-  const asked: RunLine = {
+  const request: RunLine = {
     key: `gate:${gate.id}`,
     lines: [
       ...gateLines(view),
@@ -156,10 +156,10 @@ function renderGate(record: GateRecord, run: AnyRun, draw: Draw): readonly RunLi
     key: `vote:${gate.id}:${vote.by.id}:${vote.at}`,
     lines: [`    approved by ${vote.by.name}${vote.expired ? " (expired)" : ""}`],
   }));
-  if (outcome === "open") return [asked, ...votes];
+  if (outcome === "open") return [request, ...votes];
   const loud = outcome === "broken" ? "!!! " : "";
   return [
-    asked,
+    request,
     ...votes,
     { key: `gate:${gate.id}:${outcome}`, lines: [`    ${loud}gate ${gate.id}: ${text ?? outcome}`] },
   ];

@@ -6,7 +6,7 @@ import type { ExportRun } from "../../web/sources.ts";
 import type { Io } from "../io.ts";
 import type { Env } from "../settings.ts";
 
-/** A terminal that has no configuration and no store, and asks a running server instead. */
+/** A terminal that has no configuration and no store, and queries a running server instead. */
 export type RemoteTerminal = {
   readonly server: string;
   /** Without an ID token, the token of `sealwatch login` is sent. */
@@ -18,7 +18,7 @@ export type RemoteTerminal = {
 
 /** The runs and the user, whether the store is here or behind a server. */
 export type RunAccess = {
-  readonly runs: Pick<RunService, "get" | "summaries" | "start" | "ask" | "subscribe">;
+  readonly runs: Pick<RunService, "get" | "summaries" | "start" | "request" | "subscribe">;
   /** The user with their current role. Throws `FailureError` if their token is not valid. */
   readonly who: () => Promise<Actor>;
   /** Undefined if the server is too old to provide it. */

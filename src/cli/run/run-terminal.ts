@@ -12,7 +12,7 @@ import { suggestion } from "../../lib/nearest.ts";
 import type { Actor } from "../../people/access/person.ts";
 import { findResponder } from "../../people/lookup/people.ts";
 import type { LoadedCatalog } from "../../runbook/catalog/load.ts";
-import type { RunAnswer } from "../../runs/runner/ports.ts";
+import type { RunResponse } from "../../runs/runner/ports.ts";
 import { allClusterNames } from "../choose-cluster.ts";
 import { EXIT, type Io } from "../io.ts";
 import type { Env } from "../settings.ts";
@@ -122,7 +122,7 @@ function followConfig({ settings, env }: Identification): () => Promise<Config> 
   };
 }
 
-type Refusal = Extract<RunAnswer, { ok: false }>;
+type Refusal = Extract<RunResponse, { ok: false }>;
 
 /** Prints why a request was refused (with `json`, also the reason's code) and returns the exit code. */
 export function refused(io: Io, { why, code }: Omit<Refusal, "ok">, json = false): number {

@@ -36,22 +36,22 @@ export async function startRun(
   const catalog = "settings" in terminal ? await loadFor(terminal.settings, first, assignments) : undefined;
   // A broken runbook is reported as such, not replaced by one with a similar name.
   const isBroken = catalog?.runbooks.has(first) === false && catalog.broken.some(({ id }) => id === first);
-  const asker = { io: { ...io, interactive: io.interactive && !json }, signal: terminal.signal, flags };
+  const promptContext = { io: { ...io, interactive: io.interactive && !json }, signal: terminal.signal, flags };
   const start = async (access: RunAccess): Promise<number> => {
     const { runs, who } = access;
-    const chosen = await chooseRun([first, ...assignments], isBroken ? undefined : await access.offer(), asker);
+    const chosen = await chooseRun([first, ...assignments], isBroken ? undefined : await access.offer(), promptContext);
     if ("why" in chosen) return refused(terminal.io, chosen, json);
     const { runbook, inputs } = chosen;
     // A shipped runbook may be starting in place of the team's own, which is in a folder that cannot be read.
     if (catalog?.runbooks.has(runbook) === true) reportFindings(io, catalog.findings, false);
     const by = await who();
     await access.begin();
-    const answer = await runs.start({ runbook, inputs, by, origin: { surface: "cli" }, dryRun, drill });
-    if (!answer.ok) return refused(terminal.io, answer, json);
-    const title = (catalog?.runbooks.get(runbook) ?? (await runs.get(answer.runId))?.run)?.runbook.title;
-    io.out(`${answer.runId}: ${title ?? runbook}`);
-    const code = await followRun(answer.runId, { io, runs, who, signal: terminal.signal });
-    await printResult(terminal.io, access, { runId: answer.runId, dryRun, json });
+    const result = await runs.start({ runbook, inputs, by, origin: { surface: "cli" }, dryRun, drill });
+    if (!result.ok) return refused(terminal.io, result, json);
+    const title = (catalog?.runbooks.get(runbook) ?? (await runs.get(result.runId))?.run)?.runbook.title;
+    io.out(`${result.runId}: ${title ?? runbook}`);
+    const code = await followRun(result.runId, { io, runs, who, signal: terminal.signal });
+    await printResult(terminal.io, access, { runId: result.runId, dryRun, json });
     return code;
   };
   return await withRuns(terminal, start, catalog);
@@ -153,7 +153,7 @@ function calls(run: OpenRun | FinishedRun, step: Step): boolean {
 function planned(run: OpenRun | FinishedRun, step: string, plan: Plan): PlannedCall {
   const demand = gateDemand(plan.danger);
   const definition = stepOf(run, step);
-  const asked = "do" in definition ? (definition.gate ?? {}) : {};
+  const declaredGate = "do" in definition ? (definition.gate ?? {}) : {};
   return {
     step,
     call: plan.explain.call,
@@ -161,8 +161,8 @@ function planned(run: OpenRun | FinishedRun, step: string, plan: Plan): PlannedC
     danger: plan.danger,
     cluster: plan.cluster,
     gate: {
-      approvals: Math.max(demand.approvals, asked.approvals ?? 0),
-      groups: asked.groups ?? [],
+      approvals: Math.max(demand.approvals, declaredGate.approvals ?? 0),
+      groups: declaredGate.groups ?? [],
       typesName: demand.typedPhrase,
     },
     preconditions: plan.preconditions.map(({ ok, text }) => ({ ok, text })),

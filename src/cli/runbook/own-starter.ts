@@ -5,8 +5,8 @@ import { argvText } from "../../actions/shared/programs.ts";
 import type { Call } from "../../config/sections/calls.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import type { Json } from "../../lib/json.ts";
-import { ANSWER, asText, fillJson, placeholdersIn } from "../../lib/placeholders.ts";
-import { sampleAnswer } from "../../rehearsal/sample-answer.ts";
+import { RESPONSE_PREFIX, asText, fillJson, placeholdersIn } from "../../lib/placeholders.ts";
+import { sampleResponse } from "../../rehearsal/sample-response.ts";
 import { inputDefault, readInputText } from "../../runbook/input-value.ts";
 import { flowYaml, type Starter } from "./starters.ts";
 
@@ -33,7 +33,7 @@ export function starterFor(call: Call, examples: Readonly<Record<string, string>
   const inputs = requiredInputs(call);
   const clusterName = call.clusters?.[0] ?? "prod";
   const values = valuesOf(call, examples, clusterName);
-  const answer = fillJson(sampleAnswer(call) as Json, (name) => values[name] ?? `{${name}}`);
+  const response = fillJson(sampleResponse(call) as Json, (name) => values[name] ?? `{${name}}`);
   const shown = Object.keys(call.outputs).map((name) => ({
     when: `has(result.${name})`,
     say: `${name}: \${result.${name}}.`,
@@ -51,7 +51,7 @@ export function starterFor(call: Call, examples: Readonly<Record<string, string>
     ...(clusterName !== "prod" && { cluster: flowYaml({ name: clusterName }) }),
     own: {
       clusterName,
-      answer: flowYaml(answer),
+      answer: flowYaml(response),
       sent: sentBy({ call, values }),
       callsVault: call.request !== undefined,
     },
@@ -86,8 +86,8 @@ function valuesOf(call: Call, examples: Readonly<Record<string, string>>, cluste
 /** What a test names under `expect.calls`. */
 function sentBy(filled: Filled): readonly string[] {
   const { request, http, program, deliver } = filled.call;
-  const fields = placeholdersIn(JSON.stringify(deliver ?? {})).filter((name) => name.startsWith(ANSWER));
-  const answered = {
+  const fields = placeholdersIn(JSON.stringify(deliver ?? {})).filter((name) => name.startsWith(RESPONSE_PREFIX));
+  const withOutputs = {
     ...filled,
     values: { ...filled.values, ...Object.fromEntries(fields.map((name) => [name, "example"])) },
   };
@@ -95,6 +95,6 @@ function sentBy(filled: Filled): readonly string[] {
     request && requestText(fillRequest(filled, request)),
     http && httpText(fillHttp(filled, "call", http)),
     program && argvText(fillArgv(filled, program.argv)),
-    deliver && httpText(fillHttp(answered, "deliver", deliver)),
+    deliver && httpText(fillHttp(withOutputs, "deliver", deliver)),
   ].filter((text) => text !== undefined);
 }

@@ -24,7 +24,7 @@ export type Starter = {
   readonly shows?: Text;
   /** What the simulated cluster must have. */
   readonly cluster?: string;
-  /** For a call of one's own: what the test answers, and what it expects to be sent. */
+  /** For a custom call: the test's scripted response, and the requests that it expects. */
   readonly own?: {
     readonly clusterName: string;
     readonly answer: string;

@@ -28,7 +28,7 @@ import { chooseCluster } from "../choose-cluster.ts";
 import { EXIT, type Io } from "../io.ts";
 import { withSettings, type Env } from "../settings.ts";
 
-/** The configuration is read only if the search has to ask Vault. */
+/** The configuration is read only if the search has to call Vault. */
 export type SearchContext = {
   readonly io: Io;
   readonly env: Env;
@@ -67,17 +67,17 @@ async function searchWithVault(
   const { io } = context;
   const cluster = await withOwnToken(context, clusterOf(settings, flags.cluster), flags.tokenFile);
   const values = await hashValues(context, cluster, flags);
-  const answer = await read(context, { flags, search, progress, values });
-  print(io, answer, flags.json);
+  const result = await read(context, { flags, search, progress, values });
+  print(io, result, flags.json);
   const { device = "", list: name } = flags;
-  const writtenBy = answer.values?.writtenBy;
+  const writtenBy = result.values?.writtenBy;
   if (writtenBy !== undefined) {
     io.err(`sealwatch audit-log search: ${wrongDevice(device, writtenBy)}`);
     return EXIT.failed;
   }
   if (name === undefined) return EXIT.fine;
   const { mostTokens } = search;
-  return await writeList(io, context.signal, { ...answer, name, device, mostTokens, cluster, settings, progress });
+  return await writeList(io, context.signal, { ...result, name, device, mostTokens, cluster, settings, progress });
 }
 
 type Reading = {
@@ -103,7 +103,7 @@ async function read(context: SearchContext, { flags, search, progress, values }:
 /** Runs before any log is read, so that a wrong device or token is reported at once. */
 async function hashValues(
   { signal, stdin }: SearchContext,
-  cluster: AskedCluster,
+  cluster: TargetCluster,
   { hashOf, device }: SearchFlags,
 ): Promise<Reading["values"]> {
   if (device === undefined) return undefined;
@@ -116,12 +116,12 @@ async function hashValues(
   });
 }
 
-function print(io: Io, answer: SearchResult, json: boolean): void {
-  if (json) io.out(JSON.stringify(foundJson(answer), undefined, 2));
-  else for (const line of foundText(answer)) io.out(line);
+function print(io: Io, result: SearchResult, json: boolean): void {
+  if (json) io.out(JSON.stringify(foundJson(result), undefined, 2));
+  else for (const line of foundText(result)) io.out(line);
 }
 
-export type AskedCluster = { readonly config: ClusterConfig; readonly env: Env };
+export type TargetCluster = { readonly config: ClusterConfig; readonly env: Env };
 
 /** Exists only in the copy of the environment from which the cluster reads its token. */
 const PIPED_TOKEN = "STANDARD_INPUT";
@@ -131,7 +131,7 @@ async function withOwnToken(
   { env, stdin }: SearchContext,
   config: ClusterConfig,
   file: string | undefined,
-): Promise<AskedCluster> {
+): Promise<TargetCluster> {
   if (file === undefined) return { config, env };
   const anonymous = { ...config, auth: undefined, operator: undefined };
   if (file !== STDIN) return { config: { ...anonymous, token: { file } }, env };
@@ -147,7 +147,7 @@ export function clusterOf(settings: ConfigSettings, name: string | undefined): C
 }
 
 export async function withActiveNode<T>(
-  { config, env }: AskedCluster,
+  { config, env }: TargetCluster,
   signal: AbortSignal,
   task: (node: VaultNode) => Promise<T>,
 ): Promise<T> {
@@ -178,7 +178,7 @@ export type Listing = SearchResult & {
   /** Empty to find it by its salt. */
   readonly device: string;
   readonly mostTokens: number;
-  readonly cluster: AskedCluster;
+  readonly cluster: TargetCluster;
   readonly settings: ConfigSettings;
   readonly progress: Progress;
 };
@@ -192,16 +192,16 @@ export async function writeList(io: Io, signal: AbortSignal, listing: Listing): 
   const sought = found.actors.filter((actor) => actor.wanted && actor.accessor !== "");
   const wanted = sought.map(({ accessor }) => accessor);
   const { device, resolved, children, doubts } = await withActiveNode(cluster, signal, async (node) => {
-    const asked = { node, device: listing.device, signal, wanted, mostTokens, onProgress: progress.hashing };
-    const resolution = await resolveWithAnyDevice(asked);
+    const resolveOptions = { node, device: listing.device, signal, wanted, mostTokens, onProgress: progress.hashing };
+    const resolution = await resolveWithAnyDevice(resolveOptions);
     // Child tokens are left out only if the list is too long. Otherwise each is listed, so that its revocation is
     // verified.
     const isLong = resolution.living.size > MOST_REVOKED;
     return {
       device: resolution.device,
       resolved: resolution,
-      doubts: await checkSalt(asked, resolution, name),
-      children: isLong ? await findChildren(asked, found.actors, resolution) : new Set<string>(),
+      doubts: await checkSalt(resolveOptions, resolution, name),
+      children: isLong ? await findChildren(resolveOptions, found.actors, resolution) : new Set<string>(),
     };
   });
   const actors = found.actors.filter(({ accessor }) => !children.has(accessor));
@@ -228,23 +228,31 @@ export async function writeList(io: Io, signal: AbortSignal, listing: Listing): 
  * With the wrong device's salt, every token would look expired. Throws if another device's salt finds a live token;
  * otherwise returns a warning if the salt is still in doubt.
  */
-async function checkSalt(asked: ResolveOptions, { living }: Resolved, list: string): Promise<readonly string[]> {
-  if (living.size > 0 || !asked.wanted.some((accessor) => accessor.startsWith(HASHED))) return [];
-  if (asked.device === "")
+async function checkSalt(
+  resolveOptions: ResolveOptions,
+  { living }: Resolved,
+  list: string,
+): Promise<readonly string[]> {
+  if (living.size > 0 || !resolveOptions.wanted.some((accessor) => accessor.startsWith(HASHED))) return [];
+  if (resolveOptions.device === "")
     return [
       "no audit device's salt finds a living token among them: all have expired or were revoked, or the log is from another cluster, or its device was enabled again since",
     ];
-  const others = await withOtherDevices(asked, async (other) => await resolveAccessors({ ...asked, ...other }));
+  const others = await withOtherDevices(
+    resolveOptions,
+    async (other) => await resolveAccessors({ ...resolveOptions, ...other }),
+  );
   const [writtenBy] = [...(others ?? [])].find(([, resolved]) => resolved.living.size > 0) ?? [];
-  if (writtenBy !== undefined) throw refusal(`cannot make the list ${list}: ${wrongDevice(asked.device, writtenBy)}`);
+  if (writtenBy !== undefined)
+    throw refusal(`cannot make the list ${list}: ${wrongDevice(resolveOptions.device, writtenBy)}`);
   const advice = saltAdvice(others === undefined ? undefined : [...others.keys()]);
   return [
-    `the salt of the device ${asked.device} finds no living token among them, which is also the case if all have expired or were revoked; ${advice}`,
+    `the salt of the device ${resolveOptions.device} finds no living token among them, which is also the case if all have expired or were revoked; ${advice}`,
   ];
 }
 
 /** Vault lists the tokens of one namespace only, so tokens seen in others could not be checked. */
-function namespaceNotes(sought: readonly Actor[], { living }: Resolved, { config }: AskedCluster): readonly string[] {
+function namespaceNotes(sought: readonly Actor[], { living }: Resolved, { config }: TargetCluster): readonly string[] {
   const compared = config.namespace === undefined ? "" : `${config.namespace.replaceAll(/^\/|\/$/gu, "")}/`;
   const elsewhere = sought.filter(({ accessor, namespace }) => !living.has(accessor) && namespace !== compared);
   if (elsewhere.length === 0) return [];

@@ -46,8 +46,8 @@ export async function doctor(io: Io, settings: Settings, options: DoctorOptions)
     io.err(`${String(facts?.["cluster"] ?? "sealwatch")}: ${message}: ${String(facts?.["why"] ?? "")}`);
   // Loading Bolt blocks the process, which must not count against a server's time.
   if (settings.config.slack !== undefined) await import("../../slack/setup/examine-slack.ts");
-  const { ask } = createKeyServices({ clusters: wanted }, { env });
-  const keys = new Map(wanted.map(({ name }) => [name, ask(name, new AbortController())]));
+  const { request } = createKeyServices({ clusters: wanted }, { env });
+  const keys = new Map(wanted.map(({ name }) => [name, request(name, new AbortController())]));
   const keysOf = async (name: string): Promise<readonly KeyReport[]> => (await keys.get(name)) ?? [];
   const { identityMemory, poll } = createTerminalDiagnosis({ ...settings.config, clusters: wanted }, env, keysOf);
   const clusters = openClusters(wanted, {

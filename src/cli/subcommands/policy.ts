@@ -202,7 +202,7 @@ function setupOf(alike: readonly ClusterConfig[], considered: readonly ClusterCo
   return { clusters: alike.map(({ name }) => name), tokenRole, policyPrefix, program: programOf(considered) };
 }
 
-/** For a script that calls `vault`: with `product: auto` the cluster may be OpenBao, and no node is asked here. */
+/** For a script that calls `vault`: with `product: auto` the cluster may be OpenBao, and no node is queried here. */
 export const BAO_FALLBACK = `# Where only OpenBao's program is installed, it takes the place of Vault's.
 if ! command -v vault >/dev/null && command -v bao >/dev/null; then vault() { bao "$@"; }; fi
 `;
@@ -236,7 +236,7 @@ export type Minting = {
   readonly role: { readonly path: string; readonly settings: Readonly<Record<string, string>> };
 };
 
-/** The role's limit for a minted token's TTL; a step asks for its own timeout. */
+/** The role's limit for a minted token's TTL; a step requests its own timeout. */
 const LONGEST_LIFE = "15m";
 
 /**

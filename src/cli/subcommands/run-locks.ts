@@ -38,11 +38,11 @@ export async function breakLock(terminal: RunTerminal, { cluster, reason, json }
     if (lock === undefined) return noLock(terminal, cluster, json);
     if (!(await agreed(terminal, lock))) return EXIT.failed;
     const by = await who();
-    const answer = await core.runs.ask({ type: "break-lock", runId: lock.run, by, reason });
-    if (!answer.ok) return refused(terminal.io, answer, json);
+    const result = await core.runs.request({ type: "break-lock", runId: lock.run, by, reason });
+    if (!result.ok) return refused(terminal.io, result, json);
     terminal.io.out(
       json
-        ? JSON.stringify({ ...answer, by: by.name, cluster })
+        ? JSON.stringify({ ...result, by: by.name, cluster })
         : `${by.name}: cluster ${cluster} is free; run ${lock.run} must lock it again before its next call`,
     );
     return EXIT.fine;

@@ -4,7 +4,7 @@ import type { SecretSource } from "../../config/sections/values.ts";
 import type { Failure } from "../../lib/failure.ts";
 import { readSecret } from "../../lib/files/read-secret.ts";
 import type { SlackAccount } from "../../people/access/sources.ts";
-import type { Answered, SlackExam, TokenHolder, DirectoryResult } from "../../slack/setup/examine-slack.ts";
+import type { ApiResult, SlackExam, TokenHolder, DirectoryResult } from "../../slack/setup/examine-slack.ts";
 import { requestUrl } from "../../slack/setup/manifest.ts";
 import {
   channelsOf,
@@ -76,7 +76,7 @@ export async function checkSlackApp(
   const read = async (source: SecretSource | undefined) =>
     source === undefined ? undefined : await readSecret(source, { env });
   if (slack.mode === "http") await read(slack.signingSecret);
-  // Bolt is heavy, so it is loaded only when Slack is really asked.
+  // Bolt is heavy, so it is loaded only when Slack is really called.
   const { examineSlack } = await import("../../slack/setup/examine-slack.ts");
   const exam = await examineSlack({
     apiUrl: slack.apiUrl,
@@ -115,8 +115,8 @@ function evaluate(config: Configured, exam: SlackExam): readonly CheckRow[] {
 /** Infers the kind of channels from the history scopes that the bot has or that Slack says it needs. */
 function channelKinds({ bot, channels }: SlackExam): ChannelKinds {
   const granted = "value" in bot ? (bot.value.scopes ?? []) : [];
-  const asked = [...channels.values()].flatMap((answer) => ("needed" in answer ? [answer.needed] : []));
-  const has = (scope: string): boolean => granted.includes(scope) || asked.includes(scope);
+  const neededScopes = [...channels.values()].flatMap((response) => ("needed" in response ? [response.needed] : []));
+  const has = (scope: string): boolean => granted.includes(scope) || neededScopes.includes(scope);
   if (!has("groups:history")) return "public";
   return has("channels:history") ? "both" : "private";
 }
@@ -134,7 +134,7 @@ export function evaluateBot({ bot }: SlackExam): CheckRow {
   return checkRow("token", "bot", evaluateTokenHolder(bot));
 }
 
-function evaluateTokenHolder(bot: Answered<TokenHolder>): Verdict {
+function evaluateTokenHolder(bot: ApiResult<TokenHolder>): Verdict {
   if (!("value" in bot)) return tokenRefused(bot, "slack.botToken");
   const { team, teamId, user, userId, botId } = bot.value;
   if (botId === undefined)
@@ -157,7 +157,7 @@ export function tokenRefused(
 export function evaluateScopes(
   needs: SlackNeeds,
   token: SlackTokenKind,
-  holder: Answered<TokenHolder>,
+  holder: ApiResult<TokenHolder>,
 ): readonly CheckRow[] {
   if (!("value" in holder)) return [];
   const { scopes, enterpriseId } = holder.value;
@@ -226,20 +226,20 @@ export function evaluateChannels({ slack }: Configured, { channels }: SlackExam)
   );
 }
 
-function evaluateChannel({ uses }: NamedChannel, answer: Answered<undefined> | undefined): Verdict {
+function evaluateChannel({ uses }: NamedChannel, response: ApiResult<undefined> | undefined): Verdict {
   const of = uses.join(", ");
-  if (answer === undefined) return problem(`${of}: not checked`, "correct the bot token first");
-  if ("value" in answer) return ok(`${of}: the bot is in it`);
-  if (answer.error === "not_in_channel")
+  if (response === undefined) return problem(`${of}: not checked`, "correct the bot token first");
+  if ("value" in response) return ok(`${of}: the bot is in it`);
+  if (response.error === "not_in_channel")
     return problem(`${of}: the bot is not in it`, "in the channel: /invite @sealwatch");
-  if (answer.error === "channel_not_found")
+  if (response.error === "channel_not_found")
     return problem(
       `${of}: there is no such channel, or it is private and the bot is not in it`,
       "compare the id (channel details, at the bottom), then: /invite @sealwatch",
     );
-  if (answer.error === "is_archived") return problem(`${of}: it is archived`, "name another channel");
-  if (answer.error === "missing_scope") return withoutHistory(of, answer.needed);
-  return tokenRefused(answer, "slack.botToken");
+  if (response.error === "is_archived") return problem(`${of}: it is archived`, "name another channel");
+  if (response.error === "missing_scope") return withoutHistory(of, response.needed);
+  return tokenRefused(response, "slack.botToken");
 }
 
 function withoutHistory(of: string, needed = "channels:history"): Verdict {
@@ -256,12 +256,12 @@ export function evaluateUserGroups(config: Configured, { userGroups }: SlackExam
   );
 }
 
-function evaluateGroup(group: string, answer: DirectoryResult<number> | undefined): Verdict {
-  if (answer === undefined) return problem(`${group}: not checked`, "correct the bot token first");
-  if ("failure" in answer)
-    return problem(`${group}: ${answer.failure.message}`, "until it can be read, this group grants no role");
-  if (answer.value === 0) return warning(`${group}: nobody is in it`, "add people to the group, or name another");
-  return ok(`${group}: ${answer.value} ${answer.value === 1 ? "person" : "people"}`);
+function evaluateGroup(group: string, response: DirectoryResult<number> | undefined): Verdict {
+  if (response === undefined) return problem(`${group}: not checked`, "correct the bot token first");
+  if ("failure" in response)
+    return problem(`${group}: ${response.failure.message}`, "until it can be read, this group grants no role");
+  if (response.value === 0) return warning(`${group}: nobody is in it`, "add people to the group, or name another");
+  return ok(`${group}: ${response.value} ${response.value === 1 ? "person" : "people"}`);
 }
 
 export function evaluatePeople(config: Configured, { bot, people }: SlackExam): readonly CheckRow[] {
@@ -272,10 +272,10 @@ export function evaluatePeople(config: Configured, { bot, people }: SlackExam): 
 }
 
 /** Users choose their own names, so the id is printed too. */
-function evaluatePerson(id: string, answer: DirectoryResult<SlackAccount> | undefined, lacksScope: boolean): Verdict {
-  if (answer === undefined) return problem(`${id}: not checked`, "correct the bot token first");
-  if ("failure" in answer) return unread(id, answer.failure, lacksScope);
-  const { kind, name } = answer.value;
+function evaluatePerson(id: string, response: DirectoryResult<SlackAccount> | undefined, lacksScope: boolean): Verdict {
+  if (response === undefined) return problem(`${id}: not checked`, "correct the bot token first");
+  if ("failure" in response) return unread(id, response.failure, lacksScope);
+  const { kind, name } = response.value;
   if (kind === "member") return ok(`${id}: ${name}`);
   const text = {
     guest: "a guest, who gets no role from user groups",

@@ -41,13 +41,13 @@ export async function slackManifest(io: Io, file: string, options: SlackManifest
   return EXIT.fine;
 }
 
-type Asked = Pick<Config, "slack" | "access" | "externalUrl">;
+type ManifestConfig = Pick<Config, "slack" | "access" | "externalUrl">;
 
 /**
  * Checks the configuration against the schema only, because the tokens do not exist before the app does. If the default
  * file is missing, the defaults are used.
  */
-async function readForm(io: Io, file: string): Promise<Asked | undefined> {
+async function readForm(io: Io, file: string): Promise<ManifestConfig | undefined> {
   const text = await diskReaders.readText(file).catch((error: unknown) => ({ error }));
   if (typeof text !== "string") {
     if (file === DEFAULT_CONFIG_FILE && errorCode(text.error) === "ENOENT")

@@ -3,7 +3,7 @@ import { request as httpRequest, type IncomingMessage } from "node:http";
 import { request as httpsRequest } from "node:https";
 import { createSecureContext, type SecureContext } from "node:tls";
 import { z } from "zod";
-import type { OpenBaoAnswer } from "./openbao.ts";
+import type { OpenBaoResponse } from "./openbao.ts";
 
 /** `path` is below `/v1/`. An empty token sends none. */
 type ApiRequest = {
@@ -15,8 +15,8 @@ type ApiRequest = {
   readonly timeoutMs?: number;
 };
 
-/** Any status code is an answer; only a broken connection or the timeout throws. */
-export type ApiClient = (request: ApiRequest) => Promise<OpenBaoAnswer>;
+/** Resolves for any status code; only a broken connection or the timeout throws. */
+export type ApiClient = (request: ApiRequest) => Promise<OpenBaoResponse>;
 
 const TIMEOUT_MS = 20_000;
 
@@ -29,7 +29,7 @@ export async function createApiClient(caFile: string): Promise<ApiClient> {
   return (request) => send(request, secureContext);
 }
 
-async function send(request: ApiRequest, secureContext: SecureContext | undefined): Promise<OpenBaoAnswer> {
+async function send(request: ApiRequest, secureContext: SecureContext | undefined): Promise<OpenBaoResponse> {
   const url = new URL(`/v1/${request.path}`, request.address);
   const text = request.body === undefined ? undefined : JSON.stringify(request.body);
   const options = {
@@ -45,14 +45,14 @@ async function send(request: ApiRequest, secureContext: SecureContext | undefine
   };
   return new Promise((resolve, reject) => {
     const outgoing = (url.protocol === "https:" ? httpsRequest : httpRequest)(url, options, (response) => {
-      readAnswer(response).then(resolve, reject);
+      readResponse(response).then(resolve, reject);
     });
     outgoing.on("error", reject);
     outgoing.end(text);
   });
 }
 
-async function readAnswer(response: IncomingMessage): Promise<OpenBaoAnswer> {
+async function readResponse(response: IncomingMessage): Promise<OpenBaoResponse> {
   const chunks: Buffer[] = [];
   for await (const chunk of response) chunks.push(chunk as Buffer);
   return { statusCode: response.statusCode ?? 0, body: parseBody(Buffer.concat(chunks).toString("utf8")) };
@@ -79,7 +79,7 @@ export async function readSealStatus(api: ApiClient, address: string): Promise<z
   return SealStatus.parse((await api({ address, method: "GET", path: "sys/seal-status" })).body);
 }
 
-/** Throws for a sealed node, which answers 503. */
+/** Throws for a sealed node, which returns 503. */
 export async function readLeader(
   api: ApiClient,
   address: string,
@@ -90,7 +90,7 @@ export async function readLeader(
   return { isSelf: isSelf || hasHa === false, activeSince: activeTime === undefined ? 0 : Date.parse(activeTime) };
 }
 
-/** Ask the active node. */
+/** Must be called on the active node. */
 export async function readAutopilot(
   api: ApiClient,
   address: string,

@@ -75,7 +75,7 @@ export type PodNetwork = {
 };
 
 /** A JSON body is parsed, any other is text, and an empty one is undefined. */
-export type OpenBaoAnswer = { readonly statusCode: number; readonly body: unknown };
+export type OpenBaoResponse = { readonly statusCode: number; readonly body: unknown };
 
 /** One real server process on loopback, and the faults that a test can inject. */
 export type OpenBaoNode = {
@@ -91,12 +91,12 @@ export type OpenBaoNode = {
   readonly kill: (signal?: NodeJS.Signals) => Promise<void>;
   /** Waits for the end of the process that was started last, and says how it ended: `code 1` or `SIGKILL`. */
   readonly ended: () => Promise<string>;
-  /** SIGSTOP: connections are accepted, but never answered. */
+  /** SIGSTOP: connections are accepted, but get no response. */
   readonly suspend: () => void;
   /** SIGCONT. */
   readonly resume: () => void;
   /**
-   * Starts the process with the same configuration, and waits until `sys/health` answers with any status. If the
+   * Starts the process with the same configuration, and waits until `sys/health` responds with any status. If the
    * process exits first, as it does after 8 s without its KMS, throws `refused` with the end of its log.
    */
   readonly start: () => Promise<void>;
@@ -133,7 +133,7 @@ export type OpenBaoCluster = AsyncDisposable & {
     method: string,
     path: string,
     ...bodyAndToken: [body?: unknown, token?: string]
-  ) => Promise<OpenBaoAnswer>;
+  ) => Promise<OpenBaoResponse>;
   /** A service token with exactly this policy (HCL). */
   readonly createToken: (policyHcl: string) => Promise<string>;
   /** Kills every process. A node can be started again afterwards. */

@@ -10,9 +10,7 @@ export type RaftLink = {
   readonly refuseIncoming: () => void;
   /** Ends `cut`, `refuseIncoming` and `delay`. */
   readonly mend: () => void;
-  /**
-   * Delays traffic to the node, and its answers. To a leader that waits for a majority, this looks like a slow disk.
-   */
+  /** Delays traffic to the node, and its responses. To a leader that waits for quorum, this looks like a slow disk. */
   readonly delay: (milliseconds: number) => void;
 };
 
@@ -91,7 +89,7 @@ export async function startRaftNetwork(nodes: readonly LinkedNode[]): Promise<Ra
   };
 }
 
-/** Which node is connecting. All come from 127.0.0.1, so the kernel is asked for the process. */
+/** Which node is connecting. All come from 127.0.0.1, so the process is looked up in the kernel. */
 async function nameOf({ remotePort = 0 }: Socket, nodes: readonly LinkedNode[]): Promise<string | undefined> {
   const pids = nodes.flatMap(({ pid }) => pid() ?? []);
   const found = await findConnectingProcess(remotePort, pids);

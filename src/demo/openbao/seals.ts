@@ -3,7 +3,7 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { exhaustive } from "../../lib/exhaustive.ts";
 import { FailureError } from "../../lib/failure.ts";
-import type { OpenBaoAnswer, OpenBaoCluster, OpenBaoSeal } from "./openbao.ts";
+import type { OpenBaoResponse, OpenBaoCluster, OpenBaoSeal } from "./openbao.ts";
 
 /** Creates what the seal needs (a key file, or key and token in the KMS cluster) and returns the `seal` stanza. */
 export async function prepareSeal(seal: OpenBaoSeal, directory: string, clusterName: string): Promise<string> {
@@ -63,13 +63,13 @@ export async function post(
   path: string,
   body: unknown,
   expected: readonly number[] = [200, 204],
-): Promise<OpenBaoAnswer> {
+): Promise<OpenBaoResponse> {
   const active = await kms.activeNode();
-  const answer = await kms.call(active, "POST", path, body);
-  if (expected.includes(answer.statusCode)) return answer;
+  const response = await kms.call(active, "POST", path, body);
+  if (expected.includes(response.statusCode)) return response;
   throw new FailureError({
     reason: "refused",
     retryable: false,
-    message: `cannot write ${path} on ${active.name}: answered ${answer.statusCode}; the KMS cluster must be unsealed`,
+    message: `cannot write ${path} on ${active.name}: answered ${response.statusCode}; the KMS cluster must be unsealed`,
   });
 }

@@ -125,10 +125,11 @@ function createSealing(parts: NodeParts, life: Life): Pick<OpenBaoNode, "seal" |
     await life.start();
   };
   const seal = async (): Promise<void> => {
-    const ask = async () => (await api({ address, method: "PUT", path: "sys/seal", token: keys.rootToken })).statusCode;
-    let statusCode = await ask();
+    const requestSeal = async () =>
+      (await api({ address, method: "PUT", path: "sys/seal", token: keys.rootToken })).statusCode;
+    let statusCode = await requestSeal();
     // A standby that refused may have taken over since.
-    if (statusCode === 500 && (await readLeader(api, address)).isSelf) statusCode = await ask();
+    if (statusCode === 500 && (await readLeader(api, address)).isSelf) statusCode = await requestSeal();
     if (statusCode === 500 && !(await readLeader(api, address)).isSelf) await restartSealed();
     else if (statusCode !== 204) throw refused(`seal ${name}`, `sys/seal was answered ${statusCode}`, "see its log()");
     await waitFor(`${name} sealed`, async () => ((await readSealStatus(api, address)).sealed ? true : undefined));

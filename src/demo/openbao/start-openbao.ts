@@ -12,7 +12,7 @@ import { createCertificateAuthority } from "./certificates.ts";
 import { findFreePorts } from "./free-ports.ts";
 import type {
   AuditDevice,
-  OpenBaoAnswer,
+  OpenBaoResponse,
   OpenBaoCluster,
   OpenBaoNode,
   OpenBaoOptions,
@@ -142,9 +142,9 @@ async function initializeFirst(first: OpenBaoNode, { seal, api, keys }: Initiali
   const body = keys.autoUnseal
     ? { recovery_shares: shares, recovery_threshold: threshold }
     : { secret_shares: shares, secret_threshold: threshold };
-  const answer = await api({ address: first.address, method: "PUT", path: "sys/init", body });
-  if (answer.statusCode !== 200) throw refused(`initialise ${first.name}`, answer);
-  const made = Initialized.parse(answer.body);
+  const response = await api({ address: first.address, method: "PUT", path: "sys/init", body });
+  if (response.statusCode !== 200) throw refused(`initialise ${first.name}`, response);
+  const made = Initialized.parse(response.body);
   keys.rootToken = made.root_token;
   keys.shares = keys.autoUnseal ? made.recovery_keys_base64 : made.keys_base64;
   keys.threshold = threshold;
@@ -153,26 +153,26 @@ async function initializeFirst(first: OpenBaoNode, { seal, api, keys }: Initiali
 async function joinRaft(node: OpenBaoNode, leader: OpenBaoNode, { api, caFile }: Initialization): Promise<void> {
   const authority = caFile === "" ? {} : { leader_ca_cert: await readFile(caFile, "utf8") };
   const body = { leader_api_addr: leader.address, ...authority };
-  const answer = await api({ address: node.address, method: "POST", path: "sys/storage/raft/join", body });
-  if (answer.statusCode !== 200) throw refused(`let ${node.name} join ${leader.name}`, answer);
+  const response = await api({ address: node.address, method: "POST", path: "sys/storage/raft/join", body });
+  if (response.statusCode !== 200) throw refused(`let ${node.name} join ${leader.name}`, response);
 }
 
 /** Vault has no audit stanza. Standbys read the devices from storage. */
 async function enableAudit(node: OpenBaoNode, { api, keys, audit }: Initialization): Promise<void> {
   for (const { name, type, options } of audit) {
     const path = `sys/audit/${name}`;
-    const answer = await api({
+    const response = await api({
       address: node.address,
       method: "PUT",
       path,
       body: { type, options },
       token: keys.rootToken,
     });
-    if (answer.statusCode !== 204) throw refused(`enable the audit device ${name} on ${node.name}`, answer);
+    if (response.statusCode !== 204) throw refused(`enable the audit device ${name} on ${node.name}`, response);
   }
 }
 
-function refused(what: string, { statusCode }: OpenBaoAnswer): FailureError {
+function refused(what: string, { statusCode }: OpenBaoResponse): FailureError {
   const message = `cannot ${what}: the server answered ${statusCode}; see the node's log()`;
   return new FailureError({ reason: "refused", retryable: false, message });
 }
@@ -243,24 +243,24 @@ async function findActiveNode(api: ApiClient, nodes: readonly OpenBaoNode[]): Pr
   return claims[0]?.node;
 }
 
-type Call = (method: string, path: string, body: unknown) => Promise<OpenBaoAnswer>;
+type Call = (method: string, path: string, body: unknown) => Promise<OpenBaoResponse>;
 
-const TokenAnswer = z.object({ auth: z.object({ client_token: z.string() }) });
+const TokenResponse = z.object({ auth: z.object({ client_token: z.string() }) });
 
 /** The token does not even have the `default` policy, so a passing test proves that the given policy is enough. */
 async function createToken(call: Call, policyHcl: string): Promise<string> {
   const policy = `sandbox-${randomBytes(4).toString("hex")}`;
-  // OpenBao answers 400 in a leader's first moments.
+  // OpenBao returns 400 in a leader's first moments.
   await waitFor("a leader that writes", async () =>
     expectCode(await call("PUT", `sys/policies/acl/${policy}`, { policy: policyHcl }), "write a policy"),
   );
   const options = { policies: [policy], no_default_policy: true, no_parent: true, period: "24h" };
-  const answer = expectCode(await call("POST", "auth/token/create", options), "create a token");
-  return TokenAnswer.parse(answer.body).auth.client_token;
+  const response = expectCode(await call("POST", "auth/token/create", options), "create a token");
+  return TokenResponse.parse(response.body).auth.client_token;
 }
 
-function expectCode(answer: OpenBaoAnswer, what: string): OpenBaoAnswer {
-  if (answer.statusCode < 300) return answer;
-  const message = `cannot ${what} in the sandbox: answered ${answer.statusCode}; see the active node's log()`;
+function expectCode(response: OpenBaoResponse, what: string): OpenBaoResponse {
+  if (response.statusCode < 300) return response;
+  const message = `cannot ${what} in the sandbox: answered ${response.statusCode}; see the active node's log()`;
   throw new FailureError({ reason: "refused", retryable: false, message });
 }

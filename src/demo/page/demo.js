@@ -1,4 +1,4 @@
-/* The demo's page: asks for the state twice a second, and redraws the parts that have changed. */
+/* The demo's page: fetches the state twice a second, and re-renders the parts that have changed. */
 import { guide } from "./guide.js";
 
 const PEOPLE = { alice: "responder", bob: "approver", carol: "approver" };
@@ -38,8 +38,8 @@ function drawPeople() {
 }
 
 async function press(id) {
-  const answer = await fetch(`/demo/press?id=${id}`, { method: "POST" });
-  Object.assign(byId("trouble"), { hidden: answer.ok, textContent: await answer.text() });
+  const response = await fetch(`/demo/press?id=${id}`, { method: "POST" });
+  Object.assign(byId("trouble"), { hidden: response.ok, textContent: await response.text() });
 }
 
 function drawButtons(buttons, next) {
@@ -115,7 +115,7 @@ function draw(state) {
 
 async function watch() {
   const state = await fetch("/demo/state").then(
-    async (answer) => await answer.json(),
+    async (response) => await response.json(),
     () => undefined,
   );
   if (state === undefined) Object.assign(byId("trouble"), { hidden: false, textContent: "The demo has ended." });

@@ -19,7 +19,7 @@ export const LIMITS = {
     /** Bytes of the blocks as JSON: the largest size known to be accepted. 17,694 bytes were refused. */
     json: 15_561,
     attachments: 100,
-    /** Slack does not document when it answers `metadata_too_large`; do not rely on more than this. */
+    /** Slack does not document when it returns `metadata_too_large`; do not rely on more than this. */
     metadataBytes: 4000,
   },
   view: {

@@ -14,8 +14,8 @@ type ResponseOrigin = {
 /** A `response_url` can be used five times within thirty minutes. */
 export type ResponseUrls = {
   readonly issue: (origin: ResponseOrigin) => string;
-  /** Answers a POST to `/response/<id>` with Slack's status and body. */
-  readonly receive: (id: string, body: unknown) => Answer;
+  /** Responds to a POST to `/response/<id>` with Slack's status and body. */
+  readonly receive: (id: string, body: unknown) => HttpResponse;
 };
 
 export function createResponseUrls(workspace: Workspace, base: () => string): ResponseUrls {
@@ -38,10 +38,10 @@ export function createResponseUrls(workspace: Workspace, base: () => string): Re
   };
 }
 
-type Answer = { readonly status: number; readonly body: string };
-const OK: Answer = { status: 200, body: "ok" };
+type HttpResponse = { readonly status: number; readonly body: string };
+const OK: HttpResponse = { status: 200, body: "ok" };
 
-function act(workspace: Workspace, origin: ResponseOrigin, body: Part): Answer {
+function act(workspace: Workspace, origin: ResponseOrigin, body: Part): HttpResponse {
   const message = workspace.messages.find(({ ts }) => ts === origin.messageTs);
   const ephemeral = workspace.ephemerals.find(({ ts }) => ts === origin.messageTs);
   if (body["delete_original"] === true) return deleteOriginal(workspace, message, ephemeral);
@@ -57,7 +57,7 @@ function act(workspace: Workspace, origin: ResponseOrigin, body: Part): Answer {
   return OK;
 }
 
-/** An answer is ephemeral unless it says `in_channel`. */
+/** A response is ephemeral unless it says `in_channel`. */
 function say(
   workspace: Workspace,
   origin: ResponseOrigin,
@@ -74,7 +74,7 @@ function deleteOriginal(
   workspace: Workspace,
   message: StandInMessage | undefined,
   ephemeral: StandInEphemeral | undefined,
-): Answer {
+): HttpResponse {
   if (message !== undefined) removeMessage(workspace, message, "app");
   else if (ephemeral !== undefined) workspace.ephemerals.splice(workspace.ephemerals.indexOf(ephemeral), 1);
   else return { status: 404, body: "message_not_found" };

@@ -1,14 +1,14 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { answerPage } from "./page/answer-page.ts";
+import { handlePage } from "./page/handle-page.ts";
 import type { PeopleContext } from "./people/target.ts";
 import { readBody } from "./read-body.ts";
-import { answerWebApi, type WebApi } from "./web-api.ts";
+import { handleWebApi, type WebApi } from "./web-api.ts";
 import type { Workspace } from "./workspace.ts";
 
 type RouterParts = { readonly api: WebApi; readonly people: PeopleContext };
 
 export type Router = {
-  readonly answer: (request: IncomingMessage, response: ServerResponse) => Promise<void>;
+  readonly handle: (request: IncomingMessage, response: ServerResponse) => Promise<void>;
   /** While on, cuts every request of the app. The page stays reachable. */
   readonly refuse: (on: boolean) => void;
 };
@@ -19,7 +19,7 @@ export function createRouter(parts: RouterParts): Router {
     refuse: (on) => {
       refusing = on;
     },
-    answer: async (request, response) => {
+    handle: async (request, response) => {
       if (refusing && isApps(request)) request.socket.destroy();
       else await route(parts, request, response);
     },
@@ -38,10 +38,10 @@ async function route({ api, people }: RouterParts, request: IncomingMessage, res
   const path = pathOf(request);
   const isPost = request.method === "POST";
   try {
-    if (path.startsWith("/api/") && isPost) return await answerWebApi(api, request, response);
-    if (path.startsWith("/response/") && isPost) return await answerResponseUrl(people, path, request, response);
+    if (path.startsWith("/api/") && isPost) return await handleWebApi(api, request, response);
+    if (path.startsWith("/response/") && isPost) return await handleResponseUrl(people, path, request, response);
     if (path.startsWith("/upload/") && isPost) return await takeUpload(people.workspace, request, response);
-    await answerPage(people, request, response);
+    await handlePage(people, request, response);
   } catch (error) {
     if (response.headersSent) return void response.destroy();
     response
@@ -50,7 +50,7 @@ async function route({ api, people }: RouterParts, request: IncomingMessage, res
   }
 }
 
-async function answerResponseUrl(
+async function handleResponseUrl(
   people: PeopleContext,
   path: string,
   request: IncomingMessage,
@@ -58,8 +58,8 @@ async function answerResponseUrl(
 ): Promise<void> {
   const body: unknown = JSON.parse((await readBody(request)).toString("utf8"));
   people.workspace.payloads.push({ via: "response_url", body });
-  const answer = people.responseUrls.receive(path.replace("/response/", ""), body);
-  response.writeHead(answer.status, { "content-type": "text/plain; charset=utf-8" }).end(answer.body);
+  const result = people.responseUrls.receive(path.replace("/response/", ""), body);
+  response.writeHead(result.status, { "content-type": "text/plain; charset=utf-8" }).end(result.body);
 }
 
 /** Receives a file at `POST /upload/<id>`: as raw bytes, or as the only file of a form, which is what the SDK sends. */
@@ -67,11 +67,11 @@ async function takeUpload(workspace: Workspace, request: IncomingMessage, respon
   const id = (request.url ?? "").replace("/upload/", "");
   const bytes = await bytesOf(await readBody(request), request.headers["content-type"] ?? "");
   const upload = workspace.uploads.get(id);
-  if (upload === undefined) return answer(response, 404, "file_not_found");
+  if (upload === undefined) return respond(response, 404, "file_not_found");
   if (bytes.length !== upload.length)
-    return answer(response, 400, `expected ${upload.length} bytes, got ${bytes.length}`);
+    return respond(response, 400, `expected ${upload.length} bytes, got ${bytes.length}`);
   workspace.uploads.set(id, { ...upload, bytes });
-  answer(response, 200, `OK - ${bytes.length}`);
+  respond(response, 200, `OK - ${bytes.length}`);
 }
 
 async function bytesOf(body: Buffer, contentType: string): Promise<Uint8Array> {
@@ -81,6 +81,6 @@ async function bytesOf(body: Buffer, contentType: string): Promise<Uint8Array> {
   return new Uint8Array((await first?.arrayBuffer()) ?? new ArrayBuffer(0));
 }
 
-function answer(response: ServerResponse, status: number, text: string): void {
+function respond(response: ServerResponse, status: number, text: string): void {
   response.writeHead(status, { "content-type": "text/plain; charset=utf-8" }).end(text);
 }

@@ -70,7 +70,7 @@ type Reads = {
   readonly homes: (userId: string) => Part | undefined;
   /** Files that are complete, shared or not. */
   readonly files: () => readonly StandInFile[];
-  /** Every Web API call in order, answered or not. */
+  /** Every Web API call in order, with or without a response. */
   readonly calls: () => readonly StandInCall[];
   /** Everything that the app has sent: calls, acks and posts to response URLs. */
   readonly payloads: () => readonly ReceivedPayload[];

@@ -33,7 +33,7 @@ export async function startSlackStandIn(options: SlackStandInOptions): Promise<S
   const people = createPeopleContext(options, { workspace, sockets, base });
   const api = openApi(options, { people, base, sockets });
   const router = createRouter({ api, people });
-  server.on("request", (request, response) => void router.answer(request, response));
+  server.on("request", (request, response) => void router.handle(request, response));
   await listen(server, options.port ?? 0);
   return {
     ...createControls({ people, api, sockets, router }),

@@ -19,9 +19,9 @@ export type WebApi = {
 };
 
 /**
- * What goes wrong with the next call of a method. An HTTP status or a Slack error: the call has no effect.
- * `after-effect`: it takes effect, but the answer is a 500. `drop-after-effect`: it takes effect, and the connection
- * breaks before the answer. `silent`: no effect, and no answer ever.
+ * A fault for the next call of a method. An HTTP status or a Slack error: the call has no effect. `after-effect`: it
+ * takes effect, but the response is a 500. `drop-after-effect`: it takes effect, and the connection breaks before the
+ * response. `silent`: no effect, and no response ever.
  */
 export type Fault =
   | { readonly status: number; readonly retryAfter?: number }
@@ -47,19 +47,19 @@ export function createFaults(): Faults {
 }
 
 type Call = { readonly method: string; readonly args: Part; readonly token: string };
-type Answer = { readonly status: number; readonly body: Part; readonly retryAfter?: number };
+type ApiResponse = { readonly status: number; readonly body: Part; readonly retryAfter?: number };
 
 /** Applies, in this order: an injected fault, the rate limit, the token, the scope, the method. */
-export async function answerWebApi(api: WebApi, request: IncomingMessage, response: ServerResponse): Promise<void> {
+export async function handleWebApi(api: WebApi, request: IncomingMessage, response: ServerResponse): Promise<void> {
   const call = readCall(request, await readBody(request));
   const { token: _token, ...kept } = call.args;
   api.context.workspace.payloads.push({ via: call.method, body: kept });
   const fault = api.faults.take(call.method);
   if (fault === "silent") return;
-  const answer = answerOf(api, call, fault);
-  record(api, call, answer);
+  const result = responseTo(api, call, fault);
+  record(api, call, result);
   if (fault === "drop-after-effect") return void response.destroy();
-  send(api, response, answer);
+  send(api, response, result);
 }
 
 function readCall(request: IncomingMessage, body: Buffer): Call {
@@ -69,7 +69,7 @@ function readCall(request: IncomingMessage, body: Buffer): Call {
   return { method, args, token };
 }
 
-function answerOf(api: WebApi, call: Call, fault: Fault | undefined): Answer {
+function responseTo(api: WebApi, call: Call, fault: Fault | undefined): ApiResponse {
   if (fault !== undefined && typeof fault !== "string") return failWith(fault);
   const wait = api.rates.count(call.method, textAt(call.args, "channel"));
   if (wait !== undefined) return failWith({ status: 429, retryAfter: wait });
@@ -77,7 +77,7 @@ function answerOf(api: WebApi, call: Call, fault: Fault | undefined): Answer {
   return fault === "after-effect" ? failWith({ status: 500 }) : { status: 200, body };
 }
 
-function failWith(fault: Exclude<Fault, string>): Answer {
+function failWith(fault: Exclude<Fault, string>): ApiResponse {
   if ("error" in fault) return { status: 200, body: refuse(fault.error) };
   if (fault.status === 429) return { status: 429, body: refuse("ratelimited"), retryAfter: fault.retryAfter ?? 1 };
   return { status: fault.status, body: refuse("internal_error") };
@@ -101,7 +101,7 @@ function tokensOf(method: string): readonly TokenKind[] {
   return method === "chat.delete" || method === "auth.test" ? ["bot", "user"] : ["bot"];
 }
 
-function record({ context }: WebApi, { method, args }: Call, { status, body }: Answer): void {
+function record({ context }: WebApi, { method, args }: Call, { status, body }: ApiResponse): void {
   const { workspace } = context;
   const channel = textAt(args, "channel") ?? textAt(args, "channel_id");
   workspace.calls.push({
@@ -114,7 +114,7 @@ function record({ context }: WebApi, { method, args }: Call, { status, body }: A
   workspace.changed();
 }
 
-function send({ context }: WebApi, response: ServerResponse, { status, body, retryAfter }: Answer): void {
+function send({ context }: WebApi, response: ServerResponse, { status, body, retryAfter }: ApiResponse): void {
   if (retryAfter !== undefined) response.setHeader("retry-after", String(retryAfter));
   response
     .writeHead(status, {

@@ -1,7 +1,7 @@
 import { isPart, listAt, type Part } from "./part.ts";
 import type { StandInApp, StandInFile, StandInMessage, StandInView, Workspace } from "./workspace.ts";
 
-/** A message as it appears in Slack's answers and payloads. */
+/** A message as it appears in Slack's responses and payloads. */
 export function wireMessage(
   { files, users, messages }: Pick<Workspace, "files" | "users" | "messages">,
   message: StandInMessage,

@@ -27,7 +27,11 @@ export type PkiMount = {
   readonly gap?: "denied" | "too-many" | undefined;
 };
 
-type Asking = { readonly node: Pick<VaultNode, "read" | "stream">; readonly mount: string; readonly call: CallOptions };
+type PkiReadContext = {
+  readonly node: Pick<VaultNode, "read" | "stream">;
+  readonly mount: string;
+  readonly call: CallOptions;
+};
 type RoleTtl = { readonly name: string; readonly issuer: string; readonly ttlMs: number };
 /** `rebuildsBeforeMs` is set if Vault rebuilds the CRL by itself. */
 type CrlUse = { readonly isPublished: boolean; readonly rebuildsBeforeMs: number | undefined };
@@ -40,8 +44,8 @@ const AT_ONCE = 8;
 const DEFAULT_TTLS: MountTtls = { ttlMs: 32 * DAY_MS, maxTtlMs: Infinity };
 
 /** When the issuers and CRLs of a PKI mount expire, and when its roles stop issuing. */
-export async function readPkiMount(asking: Asking): Promise<PkiMount> {
-  const { node, mount, call } = asking;
+export async function readPkiMount(context: PkiReadContext): Promise<PkiMount> {
+  const { node, mount, call } = context;
   const listed = (await unless(["not-found"], node.read(pkiIssuers(mount), call))) ?? [];
   const signers = listed.filter(({ hasKey }) => hasKey);
   if (signers.length === 0) return { expiries: [] };
@@ -50,17 +54,17 @@ export async function readPkiMount(asking: Asking): Promise<PkiMount> {
     unless(["not-found"], node.read(pkiRoles(mount), call)).then((found) => found ?? []),
   );
   const [roles, crl] =
-    names === undefined ? [[], undefined] : await Promise.all([readRoles(asking, names), readCrlUse(asking)]);
+    names === undefined ? [[], undefined] : await Promise.all([readRoles(context, names), readCrlUse(context)]);
   const rolesOf = ({ id, name, isDefault }: ListedIssuer): RoleTtl[] =>
     roles.filter(({ issuer }) => issuer === id || issuer === name || (issuer === "default" && isDefault));
   const isUsed = (each: ListedIssuer): boolean => each.isDefault || rolesOf(each).length > 0;
   const chosen = signers.toSorted((left, right) => Number(isUsed(right)) - Number(isUsed(left))).slice(0, MOST.issuers);
   const expiries = await Promise.all(
     chosen.map(async (each) => {
-      const issuer = await readIssuer(asking, each.id, names !== undefined);
+      const issuer = await readIssuer(context, each.id, names !== undefined);
       const name = nameOf(each, issuer, signers.length);
       const ofIssuer = issuerExpiries({ subject: mount, name }, issuer, isUsed(each) ? rolesOf(each) : undefined);
-      return [...ofIssuer, ...(await readCrl(asking, { ...each, name, issuer, isUsed: isUsed(each) }, crl))];
+      return [...ofIssuer, ...(await readCrl(context, { ...each, name, issuer, isUsed: isUsed(each) }, crl))];
     }),
   );
   const isCut = signers.length > MOST.issuers || (names?.length ?? 0) > MOST.roles;
@@ -76,7 +80,7 @@ async function unless<T>(reasons: readonly FailureReason[], reading: Promise<T>)
   }
 }
 
-async function readIssuer({ node, mount, call }: Asking, id: string, hasRights: boolean): Promise<Issuer> {
+async function readIssuer({ node, mount, call }: PkiReadContext, id: string, hasRights: boolean): Promise<Issuer> {
   const whole = hasRights ? await unless(["denied"], node.read(pkiIssuer(mount, id, "whole"), call)) : undefined;
   return whole ?? (await node.read(pkiIssuer(mount, id, "public"), call));
 }
@@ -89,7 +93,7 @@ function nameOf({ id, name }: ListedIssuer, { commonName }: Issuer, issuers: num
 }
 
 /** The TTL of a certificate whose request names none. */
-async function readRoles({ node, mount, call }: Asking, names: readonly string[]): Promise<readonly RoleTtl[]> {
+async function readRoles({ node, mount, call }: PkiReadContext, names: readonly string[]): Promise<readonly RoleTtl[]> {
   if (names.length === 0) return [];
   const ofMount = (await unless(["denied"], node.read(mountTtls(mount), call))) ?? DEFAULT_TTLS;
   const waiting = names.slice(0, MOST.roles).values();
@@ -129,7 +133,7 @@ function issuerExpiries(
   ];
 }
 
-async function readCrlUse({ node, mount, call }: Asking): Promise<CrlUse | undefined> {
+async function readCrlUse({ node, mount, call }: PkiReadContext): Promise<CrlUse | undefined> {
   const [isPublished = false, settings] = await Promise.all([
     unless(["denied", "not-found"], node.read(pkiPublishesCrl(mount), call)),
     unless(["denied", "not-found"], node.read(pkiCrlSettings(mount), call)),
@@ -141,7 +145,7 @@ type CrlOwner = { readonly id: string; readonly name: string; readonly issuer: I
 
 /** By default Vault lets a CRL expire after three days, which harms only if certificates point to it. */
 async function readCrl(
-  { node, mount, call }: Asking,
+  { node, mount, call }: PkiReadContext,
   { id, name, issuer, isUsed }: CrlOwner,
   use: CrlUse | undefined,
 ): Promise<readonly Expiry[]> {

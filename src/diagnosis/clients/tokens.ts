@@ -5,7 +5,7 @@ import { tokenLifeByAccessor } from "../../vault/endpoints/tokens.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import type { Expiry } from "./expiry.ts";
 
-type Asking = {
+type TokenReadContext = {
   readonly node: Pick<VaultNode, "read">;
   readonly token: { readonly name: string; readonly accessor: string };
   readonly call: CallOptions;
@@ -14,7 +14,7 @@ type Asking = {
 
 /** Empty for a token that never expires. `before` is the last result for the same accessor. */
 export async function readTokenExpiry(
-  { node, token, call, now }: Asking,
+  { node, token, call, now }: TokenReadContext,
   before: readonly Expiry[] | undefined,
 ): Promise<readonly Expiry[]> {
   const named = { kind: "token", subject: token.name, name: "" } as const;

@@ -9,7 +9,7 @@ import { defineFact, followSurge, type Dated, type FactReads, type Surge } from 
 import { SLOW_REQUEST_MS } from "../limits.ts";
 import type { AuditedRead, NativeSample } from "../reads.ts";
 
-/** How the leader answers a small read that it must audit first. */
+/** How the leader responds to a small read that it must audit first. */
 export type Auditing = {
   readonly leader: string;
   /**
@@ -30,7 +30,7 @@ export const DEVICE_MS = 8000;
 
 const RECENT_MS = 60_000;
 
-/** Whether the leader can write its audit log. It answers no request before that is written. */
+/** Whether the leader can write its audit log. It responds to no request before that is written. */
 export const auditing = defineFact<Auditing>({
   policy: [{ path: "auth/token/lookup-self", capabilities: ["read"] }],
   read: async (reads, before) => {
@@ -39,7 +39,7 @@ export const auditing = defineFact<Auditing>({
     const ended = await reads.auditedRead();
     const healthMs = (await reads.everyProbe()).find(({ node }) => node.name === leader)?.healthMs ?? 0;
     const toAuditing = (read: AuditedRead): Auditing => {
-      const answer = answerOf(read);
+      const answer = classifyAuditedRead(read);
       if (answer === "slow") ruleOutSlowNode(leader, read.ms, healthMs);
       return { leader, answer };
     };
@@ -65,9 +65,9 @@ export function isBlocked({ answer }: Auditing): boolean {
 }
 
 /**
- * What the error of an audited read says about auditing; undefined if nothing. The server answers 500 if no device can
- * write, and not at all if one blocks, which a proxy turns into 504. A 503 is an overloaded node or a locked namespace,
- * and a 502 is a proxy's.
+ * Classifies the error of an audited read; undefined if it says nothing about auditing. The server returns 500 if no
+ * device can write, and does not respond if one blocks, which a proxy turns into 504. A 503 is an overloaded node or a
+ * locked namespace, and a 502 is a proxy's.
  */
 export function auditSign(error: unknown): "refused" | "never" | undefined {
   if (!(error instanceof FailureError)) return undefined;
@@ -85,7 +85,7 @@ export async function readAudited(node: VaultNode, clock: Clock, call: CallOptio
   return { ...ended, ms: clock.now() - begunAt };
 }
 
-function answerOf({ failure, sign, ms }: AuditedRead): Auditing["answer"] {
+function classifyAuditedRead({ failure, sign, ms }: AuditedRead): Auditing["answer"] {
   if (failure === undefined) return ms >= DEVICE_MS ? "late" : ms >= SLOW_REQUEST_MS.page ? "slow" : "answered";
   if (sign === undefined) throw new FailureError(failure);
   return sign;

@@ -40,13 +40,13 @@ async function tryIfDue(reads: FactReads, canary: ClientCanary, last: CanaryResu
   const failures = last?.failures ?? 0;
   const everyMs = failures === 1 || (failures > 1 && isFresh === true) ? SOON_MS : canary.intervalMs;
   if (last !== undefined && cacheAge(last.at, observation.at) < everyMs * (1 - JITTER)) return last;
-  if (canary.ask === undefined) {
+  if (canary.request === undefined) {
     if (last !== undefined && cacheAge(last.at, observation.at) < 2 * canary.intervalMs) return last;
     throw refusal(`cannot try the canary ${canary.name}: this command does not log in; add --login`);
   }
   const { signal, timeoutMs } = callBudget(reads, SHARE);
   const begunAt = clock.now();
-  const { path, error } = await canary.ask({
+  const { path, error } = await canary.request({
     timeoutMs,
     signal: AbortSignal.any([signal, AbortSignal.timeout(timeoutMs)]),
   });

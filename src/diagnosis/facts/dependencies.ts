@@ -5,7 +5,7 @@ import type { CallOptions } from "../../vault/call.ts";
 import { pacedMountTables } from "../../vault/endpoints/mounts.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { callBudget } from "../call-budget.ts";
-import { askMount, isCoreMount, type MountFault } from "../clients/ask-mount.ts";
+import { probeMount, isCoreMount, type MountFault } from "../clients/probe-mount.ts";
 import { stageOf, type Expiry } from "../clients/expiry.ts";
 import { readPkiMount, type PkiMount } from "../clients/pki.ts";
 import { dueTurns, NEW_ROTA, payFor, type Rota, type Turn } from "../clients/rota.ts";
@@ -16,7 +16,7 @@ import { viewOf } from "../lead.ts";
 /** What one read found. `fault` is why a mount fails a harmless request, and `faults` how often in a row. */
 type Found = Partial<PkiMount> & { readonly fault?: MountFault | undefined; readonly faults?: number };
 
-/** One thing that is read in its turn: the dates of a PKI mount or of a token, or whether a mount answers. */
+/** The subject of one scheduled read: the dates of a PKI mount or of a token, or whether a mount responds. */
 export type Dependency = {
   readonly kind: "pki" | "token" | "mount";
   /** A mount's path, or a token's name. */
@@ -81,15 +81,15 @@ async function listFirst(reads: FactReads, node: Reader, call: CallOptions, sign
   return { all, rota: NEW_ROTA, listed: { at, signal }, signal };
 }
 
-type Asking = { readonly node: Reader; readonly call: CallOptions };
+type ReadContext = { readonly node: Reader; readonly call: CallOptions };
 
-async function listMounts({ node, call }: Asking, before: readonly Dependency[] | undefined, at: Timestamp) {
+async function listMounts({ node, call }: ReadContext, before: readonly Dependency[] | undefined, at: Timestamp) {
   const tables = pacedMountTables.map(async (each) => await node.read(each, call));
   const known = new Map(before?.map((each) => [keyOf(each), each]));
   const mounts = (await Promise.all(tables)).flat().filter((mount) => !isCoreMount(mount));
   return mounts.flatMap(({ path: subject, accessor, type, running }): Dependency[] => {
     const identity = running === "none" ? `${accessor} unloaded` : accessor;
-    // Only a mount that may not have loaded is asked at once.
+    // Only a mount that may not have loaded is queried at once.
     const mount: Dependency = { kind: "mount", subject, identity, triedAt: running === "none" ? undefined : at };
     const pki: Dependency = { kind: "pki", subject, identity, changedAt: before && at };
     return (type === "pki" ? [mount, pki] : [mount]).map((each) => known.get(keyOf(each)) ?? each);
@@ -113,30 +113,30 @@ function withTokens({ cluster }: FactReads, all: readonly Dependency[]): readonl
 async function takeTurns(
   reads: FactReads,
   known: Dependencies,
-  asking: Asking,
+  context: ReadContext,
   endsAt: Timestamp,
 ): Promise<Dependencies> {
   const { clock, observation, isFresh = false } = reads;
   const hasChanged = known.signal !== known.listed.signal;
   const listing = { lastAt: known.listed.at, everyMs: hasChanged ? 1 : EVERY_MS.usual, isUrgent: hasChanged };
   const turns = [listing, ...known.all.map((of) => ({ ...turnOf(reads, of), of }))];
-  const lastStart = endsAt - (asking.call.timeoutMs ?? 0) / 2;
+  const lastStart = endsAt - (context.call.timeoutMs ?? 0) / 2;
   let now = known;
   for (const turn of dueTurns<Turn & { readonly of?: Dependency }>(turns, known.rota, observation.at, isFresh)) {
     if (clock.now() > lastStart) break;
-    const { node, requests } = metered(asking.node, () => endsAt - clock.now());
-    const read = turn.of && (await readOne(reads, turn.of, { ...asking, node }));
-    if (read === undefined) now = await listAgain(reads, now, { ...asking, node });
+    const { node, requests } = metered(context.node, () => endsAt - clock.now());
+    const read = turn.of && (await readOne(reads, turn.of, { ...context, node }));
+    if (read === undefined) now = await listAgain(reads, now, { ...context, node });
     else now = { ...now, all: now.all.map((each) => (each === turn.of ? read : each)) };
     now = { ...now, rota: payFor(now.rota, turn, requests(), observation.at) };
   }
   return now;
 }
 
-async function listAgain(reads: FactReads, known: Dependencies, asking: Asking): Promise<Dependencies> {
+async function listAgain(reads: FactReads, known: Dependencies, context: ReadContext): Promise<Dependencies> {
   const { at } = reads.observation;
   const tokens = known.all.filter(({ kind }) => kind === "token");
-  const all = [...tokens, ...(await listMounts(asking, known.all, at))];
+  const all = [...tokens, ...(await listMounts(context, known.all, at))];
   return { ...known, all, listed: { at, signal: known.signal } };
 }
 
@@ -174,10 +174,10 @@ function isSuspect({ foundBefore = {} }: FactReads, { kind, subject, triedAt = 0
   return since !== undefined && triedAt <= since + EVERY_MS.urgent;
 }
 
-async function readOne(reads: FactReads, dependency: Dependency, asking: Asking): Promise<Dependency> {
+async function readOne(reads: FactReads, dependency: Dependency, context: ReadContext): Promise<Dependency> {
   const { at } = reads.observation;
   try {
-    const found = await find(reads, dependency, asking);
+    const found = await find(reads, dependency, context);
     const changedAt = dependency.unread === undefined ? dependency.changedAt : undefined;
     return { ...dependency, changedAt, triedAt: at, found: { ...found, at }, unread: undefined };
   } catch (error) {
@@ -189,16 +189,16 @@ async function readOne(reads: FactReads, dependency: Dependency, asking: Asking)
 async function find(
   { cluster, observation }: FactReads,
   { kind, subject, found }: Dependency,
-  asking: Asking,
+  context: ReadContext,
 ): Promise<Found> {
-  if (kind === "pki") return await readPkiMount({ ...asking, mount: subject });
+  if (kind === "pki") return await readPkiMount({ ...context, mount: subject });
   if (kind === "mount") {
-    const fault = await askMount(asking.node, subject, asking.call);
+    const fault = await probeMount(context.node, subject, context.call);
     return fault === undefined ? {} : { fault, faults: (found?.faults ?? 0) + 1 };
   }
   const token = cluster.clients?.tokens.find(({ name }) => name === subject);
   const expiries: readonly Expiry[] =
-    token === undefined ? [] : await readTokenExpiry({ ...asking, token, now: observation.at }, found?.expiries);
+    token === undefined ? [] : await readTokenExpiry({ ...context, token, now: observation.at }, found?.expiries);
   return { expiries };
 }
 

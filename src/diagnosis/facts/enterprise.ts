@@ -9,10 +9,10 @@ import { hasRecoveryKeys } from "./seal.ts";
 
 const SHARE = 0.4;
 
-/** What only Vault Enterprise has does not apply then. False if no node answers. */
+/** True if the server is not Vault Enterprise, so that its features do not apply. False if no node responds. */
 function isOtherEdition({ observation: { nodes } }: FactReads): boolean {
-  const answers = nodes.flatMap(({ kin, status }) => (kin === "stranger" ? [] : (status?.health ?? [])));
-  return answers.length > 0 && answers.every(({ enterprise }) => !enterprise);
+  const responses = nodes.flatMap(({ kin, status }) => (kin === "stranger" ? [] : (status?.health ?? [])));
+  return responses.length > 0 && responses.every(({ enterprise }) => !enterprise);
 }
 
 /** Empty for an edition without a licence. */

@@ -8,7 +8,7 @@ import type { NodeView } from "../observation.ts";
 import { toMembers } from "./members.ts";
 import type { Member } from "./members.ts";
 
-/** What the topology needs when no leader can be asked. */
+/** The data that the topology needs when no leader can be queried. */
 type Layout = {
   readonly storage: string | undefined;
   /** Raft's members according to a standby; only while there is no leader. */
@@ -33,7 +33,7 @@ export const layout = defineFact<Layout>({
 
 /**
  * Works without a leader, because OpenBao's standbys serve reads. Takes the longest list: an extra dead member is the
- * safer mistake. NEVER asks a node that may belong to another cluster: it would get our token.
+ * safer mistake. NEVER queries a node that may belong to another cluster: it would get our token.
  */
 export async function readMembersOfStandbys(
   { cluster }: Pick<FactReads, "cluster">,
@@ -41,10 +41,10 @@ export async function readMembersOfStandbys(
   call: CallOptions,
 ): Promise<readonly Member[] | undefined> {
   const standbys = nodes.filter(({ kin, status }) => kin === "ours" && status !== undefined);
-  const answers = await Promise.allSettled(
+  const results = await Promise.allSettled(
     standbys.map(async ({ name }) => await cluster.node(name).raftConfiguration(call)),
   );
-  const lists = answers.flatMap((answer) => (answer.status === "fulfilled" ? [answer.value.servers] : []));
+  const lists = results.flatMap((result) => (result.status === "fulfilled" ? [result.value.servers] : []));
   const [longest = []] = lists.toSorted((left, right) => right.length - left.length);
   return longest.length === 0 ? undefined : toMembers({ cluster }, longest);
 }

@@ -14,10 +14,10 @@ export const MAX_DISKS = 20;
 
 export type Machine = HostInfo & { readonly node: string };
 
-/** `failure` is that of the active node. A standby that does not answer is left out. */
+/** `failure` is that of the active node. A standby that does not respond is left out. */
 type Machines = { readonly machines: readonly Machine[]; readonly failure: Failure | undefined };
 
-/** Memory and disks of the active node, and of each standby that answers for itself. */
+/** Memory and disks of the active node, and of each standby that responds for itself. */
 export const machines = defineFact<Machines>({
   policy: [],
   collector: "host",
@@ -28,17 +28,17 @@ export const machines = defineFact<Machines>({
   },
 });
 
-/** By the probes of a scrape, so that the collector and the diagnosis ask each node once. */
-const asked = new WeakMap<readonly NodeProbe[], Promise<Machines>>();
+/** By the probes of a scrape, so that the collector and the diagnosis query each node once. */
+const readsByProbes = new WeakMap<readonly NodeProbe[], Promise<Machines>>();
 
 export async function readMachines(reads: Reads): Promise<Machines> {
   const probes = await reads.everyProbe();
-  const answer = asked.get(probes) ?? ask(reads, maskForeignNodes(reads.cluster, probes));
-  asked.set(probes, answer);
-  return await answer;
+  const pending = readsByProbes.get(probes) ?? fetchMachines(reads, maskForeignNodes(reads.cluster, probes));
+  readsByProbes.set(probes, pending);
+  return await pending;
 }
 
-async function ask(reads: Reads, probes: readonly NodeProbe[]): Promise<Machines> {
+async function fetchMachines(reads: Reads, probes: readonly NodeProbe[]): Promise<Machines> {
   const active = await reads.active().catch(toFailure);
   const leader = "reason" in active ? [] : [{ node: active, state: "active" } as const];
   const standbys = probes.filter(({ state }) => state === "standby");

@@ -22,7 +22,7 @@ export type Member = AutopilotReport & {
   readonly leader: boolean;
 };
 
-/** Leaves time to find the leader and then ask it once before the deadline. */
+/** Leaves time to find the leader and then query it once before the deadline. */
 const SHARE = 0.4;
 
 /** Raft's members with their health. Empty if the cluster uses another storage. */
@@ -161,7 +161,7 @@ type Addresses = {
 };
 
 /** An address only changes with a restart, so it is cached for this long while it matches raft's configuration. */
-const ASK_AGAIN_MS = 600_000;
+const ADDRESS_CACHE_MS = 600_000;
 
 /** The leader only lists nodes that it hears from, so addresses from earlier polls are kept. */
 export const addresses = defineFact<Addresses>({
@@ -174,7 +174,8 @@ export const addresses = defineFact<Addresses>({
     const active = await reads.active();
     const { servers } = await active.raftConfiguration(callBudget(reads, SHARE));
     const last = before?.value;
-    if (last !== undefined && at - last.askedAt < ASK_AGAIN_MS && areWhereTheyWere(nodes, servers, last)) return last;
+    if (last !== undefined && at - last.askedAt < ADDRESS_CACHE_MS && areWhereTheyWere(nodes, servers, last))
+      return last;
     const haNodes = await active.read(sysHaStatus, callBudget(reads, SHARE));
     const heard = haNodes.map(({ clusterAddress }) => hostAndPort(clusterAddress));
     return { heard, own: { ...last?.own, ...nameAddresses(nodes, haNodes) }, askedAt: at };

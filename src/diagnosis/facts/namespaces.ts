@@ -11,7 +11,7 @@ import { defineFact, type FactReads } from "../fact.ts";
 import { leaderOf, viewOf } from "../lead.ts";
 import { product } from "./server.ts";
 
-/** `path` starts at the root namespace. `askedAt` is absent until the present leader was asked. */
+/** `path` starts at the root namespace. `askedAt` is absent until the present leader was queried. */
 type Namespace = {
   readonly path: string;
   readonly isSealed?: boolean;
@@ -85,7 +85,7 @@ async function refresh(reads: FactReads, before: readonly Namespace[]): Promise<
   const turn = nextToList(before, observation.at);
   const due = [...new Set([...turn, ...dueOf(before)])];
   const endsAt = clock.now() + callBudget(reads, SHARE).timeoutMs;
-  for (let asked = 0; asked < MAX_PER_POLL.new && clock.now() <= endsAt; asked++) {
+  for (let requests = 0; requests < MAX_PER_POLL.new && clock.now() <= endsAt; requests++) {
     const path = due.shift();
     if (path === undefined) break;
     const last = known.get(path);
@@ -94,7 +94,7 @@ async function refresh(reads: FactReads, before: readonly Namespace[]): Promise<
       known.set(path, { ...last, askedAt: observation.at });
       continue;
     }
-    const { isSealed, children } = await ask(reads, path);
+    const { isSealed, children } = await probeNamespace(reads, path);
     known.set(path, { path, isSealed, askedAt: observation.at, listedAt: observation.at });
     forgetOthers(known, path, new Set(children));
     for (const child of children.filter((each) => !known.has(each))) {
@@ -137,7 +137,10 @@ function forgetOthers(known: Map<string, Namespace>, parent: string, children: R
   }
 }
 
-async function ask(reads: FactReads, path: string): Promise<{ isSealed: boolean; children: readonly string[] }> {
+async function probeNamespace(
+  reads: FactReads,
+  path: string,
+): Promise<{ isSealed: boolean; children: readonly string[] }> {
   const own = namespacePath(reads.cluster.namespace);
   try {
     const children = await listNamespaces(await reads.active(), path.slice(own.length), callBudget(reads, SHARE));

@@ -53,7 +53,7 @@ const SHORTEST_STEP_MS = 9000;
 const LONGEST_STEP_MS = 300_000;
 
 /** Limits the audited reads on a cluster whose requests in flight often look suspicious, unless they double. */
-const ASK_AGAIN_MS = 300_000;
+const REREAD_AFTER_MS = 300_000;
 
 /** A mount with fewer requests a second is not missed soon enough to be named. */
 const NAMED_RATE = 0.1;
@@ -139,7 +139,7 @@ async function followWaits(
   const harmless = Math.min(before.harmless, inFlight);
   const isCrowded = inFlight >= harmless + FEWEST_WAITING + 2 * explainedInFlight(period);
   const asked = { at: period.to, inFlight };
-  const isDue = isCrowded && before.isCrowded === true && mayAskAgain(before, asked);
+  const isDue = isCrowded && before.isCrowded === true && mayReadAgain(before, asked);
   if (!isDue && Object.keys(before.hanging).length === 0) return { ...before, harmless, isCrowded };
   try {
     const requests = await (await reads.active()).read(sysInFlightReq, callBudget(reads, SHARE));
@@ -153,8 +153,8 @@ async function followWaits(
   }
 }
 
-function mayAskAgain({ asked }: Waits, now: NonNullable<Waits["asked"]>): boolean {
-  return asked === undefined || now.at - asked.at >= ASK_AGAIN_MS || now.inFlight >= 2 * asked.inFlight;
+function mayReadAgain({ asked }: Waits, now: NonNullable<Waits["asked"]>): boolean {
+  return asked === undefined || now.at - asked.at >= REREAD_AFTER_MS || now.inFlight >= 2 * asked.inFlight;
 }
 
 /**

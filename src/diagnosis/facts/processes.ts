@@ -3,7 +3,7 @@ import { defineFact } from "../fact.ts";
 import { viewOf } from "../lead.ts";
 import type { NativeSample } from "../reads.ts";
 
-/** A node's process when it last led. Standbys are not asked, because Vault's would only redirect. */
+/** A node's process when it last led. Standbys are not queried, because Vault's would only redirect. */
 export type Process = {
   readonly seenAt: Timestamp;
   readonly version: string;

@@ -126,11 +126,11 @@ function followUnled(lead: Lead, last: Leaderless | undefined, { committed, at }
   if (last === undefined || last.isLed || (lead.by === "others" && !wasReplaced)) return now;
   const isSameStory = at - last.grewAt < LONGEST_GAP_MS;
   if (committed > last.committed) return { ...now, growsSince: (isSameStory ? last.growsSince : undefined) ?? at };
-  // The node with the highest index may have stopped answering, so keep the previous index.
+  // The node with the highest index may have stopped responding, so keep the previous index.
   return { ...last, wasReplaced, growsSince: goesOn(last, at) ? last.growsSince : undefined };
 }
 
-/** Without a token, the proof is a leader that answers through a standby while its writes are committed. */
+/** Without a token, the proof is a leader that responds through a standby while its writes are committed. */
 function lastServed(lead: Lead, last: Leaderless | undefined, { committed, at }: Reading): Timestamp | undefined {
   if (lead.by !== "others" || lead.throughStandby === undefined) return undefined;
   if (lead.throughStandby === "serves") return at;

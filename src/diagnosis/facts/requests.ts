@@ -6,15 +6,15 @@ import { defineFact, followSurge, type Dated, type Surge } from "../fact.ts";
 import type { NativeSample } from "../reads.ts";
 
 /** The leader's totals of responses and of server errors at one moment. */
-type AnswerCount = { readonly at: Timestamp; readonly all: number; readonly failed: number };
+type ResponseCount = { readonly at: Timestamp; readonly all: number; readonly failed: number };
 
 /** The leader's recent responses are the difference between `now` and `from`, which are one to two minutes apart. */
-export type Answers = {
+export type ResponseWindow = {
   readonly leader: string;
-  readonly now: AnswerCount;
-  readonly from: AnswerCount;
+  readonly now: ResponseCount;
+  readonly from: ResponseCount;
   /** Becomes `from` once it is a minute old. */
-  readonly next: AnswerCount;
+  readonly next: ResponseCount;
 };
 
 /** Fewer server errors may be one client's mistake. */
@@ -22,9 +22,9 @@ export const FEWEST_ERRORS = 10;
 
 const CODES = "core_response_status_code";
 const SPAN_MS = 60_000;
-const ANSWERS_GAP_MS = 600_000;
+const RESPONSES_GAP_MS = 600_000;
 
-export const answers = defineFact<Answers>({
+export const answers = defineFact<ResponseWindow>({
   policy: [{ path: "sys/metrics", capabilities: ["read"] }],
   native: [CODES],
   comparesCounters: true,
@@ -39,14 +39,14 @@ export const answers = defineFact<Answers>({
     }
     const count = (counted: typeof codes): number => counted.reduce((sum, { value }) => sum + value, 0);
     const failed = codes.filter(({ labels }) => labels["type"] === "5xx");
-    const last = comparable(before, { leader, at: observation.at, gapMs: ANSWERS_GAP_MS });
-    return followAnswers(leader, { at: observation.at, all: count(codes), failed: count(failed) }, last);
+    const last = comparable(before, { leader, at: observation.at, gapMs: RESPONSES_GAP_MS });
+    return updateResponseWindow(leader, { at: observation.at, all: count(codes), failed: count(failed) }, last);
   },
   isFirst: ({ now, from }) => now.at === from.at && now.failed >= FEWEST_ERRORS,
 });
 
 /** Moves the window on. A new leader or a restarted process starts a new one, because its counters start at 0. */
-export function followAnswers(leader: string, now: AnswerCount, before?: Answers): Answers {
+export function updateResponseWindow(leader: string, now: ResponseCount, before?: ResponseWindow): ResponseWindow {
   if (before?.leader !== leader || now.all < before.now.all) return { leader, now, from: now, next: now };
   const { from, next } = before;
   return now.at - next.at < SPAN_MS ? { leader, now, from, next } : { leader, now, from: next, next: now };

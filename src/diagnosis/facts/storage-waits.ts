@@ -14,9 +14,9 @@ const SLOW_LOCK_MS = 500;
 
 type StorageWaits = {
   readonly storage: string | undefined;
-  /** They let calls time out that read the storage, and answer one that does not. */
+  /** The nodes on which calls that read the storage time out, while one that does not read it gets a response. */
   readonly nodes: readonly string[];
-  /** Whether one of them answers those calls when given more time; undefined until that has been tried. */
+  /** Whether one of them responds to those calls when given more time; undefined until that has been tried. */
   readonly isOnlySlow?: boolean;
   /** Every standby is slow to read the leader's lock. That shows even while the leader's metrics time out. */
   readonly isLockSlow?: boolean;
@@ -31,10 +31,10 @@ export const storageWaits = defineFact<StorageWaits>({
     const waiting = reads.observation.nodes.filter(({ refusals }) =>
       refusals.some(({ reason }) => reason === "timeout"),
     );
-    const answers = await Promise.allSettled(
+    const results = await Promise.allSettled(
       waiting.map(async ({ name }) => await reads.cluster.node(name).read(storageFreeCall, callBudget(reads, SHARE))),
     );
-    const nodes = waiting.filter((_, index) => answers[index]?.status === "fulfilled").map(({ name }) => name);
+    const nodes = waiting.filter((_, index) => results[index]?.status === "fulfilled").map(({ name }) => name);
     if (nodes.length < 2) return { storage, nodes, isLockSlow: isLockSlow(await reads.everyProbe()) };
     const retried = reads.slowly(
       "storage",

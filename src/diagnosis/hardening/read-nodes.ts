@@ -16,25 +16,32 @@ export type NodeReading = {
   readonly swapBytes: Read<number>;
 };
 
-type Answers = { readonly probe: NodeProbe; readonly settings: Read<SecuritySettings>; readonly host: Read<HostInfo> };
+type NodeResponses = {
+  readonly probe: NodeProbe;
+  readonly settings: Read<SecuritySettings>;
+  readonly host: Read<HostInfo>;
+};
 
 const NOT_ITS_OWN = { why: "as a standby it does not report its own settings" };
 
 /** What each node says of itself. Never throws. */
 export async function readNodes(probes: readonly NodeProbe[], call: CallOptions): Promise<readonly NodeReading[]> {
   const all = await Promise.all(
-    probes.map(async (probe): Promise<Answers> => {
-      const [settings, host] = await Promise.all([ask(probe, securitySettings, call), ask(probe, sysHostInfo, call)]);
+    probes.map(async (probe): Promise<NodeResponses> => {
+      const [settings, host] = await Promise.all([
+        readEndpoint(probe, securitySettings, call),
+        readEndpoint(probe, sysHostInfo, call),
+      ]);
       return { probe, settings, host };
     }),
   );
   const active = all.find(({ probe }) => probe.state === "active");
-  return all.map((answers) =>
-    toReading(answers.probe.state === "active" ? answers : withoutForwarded(answers, active)),
+  return all.map((responses) =>
+    toReading(responses.probe.state === "active" ? responses : withoutForwarded(responses, active)),
   );
 }
 
-async function ask<T>(probe: NodeProbe, endpoint: Endpoint<T>, call: CallOptions): Promise<Read<T>> {
+async function readEndpoint<T>(probe: NodeProbe, endpoint: Endpoint<T>, call: CallOptions): Promise<Read<T>> {
   const { node, state, failure } = probe;
   if (failure !== undefined || !isUnsealed(state)) return { why: failure?.message ?? `it is ${state}` };
   try {
@@ -46,10 +53,10 @@ async function ask<T>(probe: NodeProbe, endpoint: Endpoint<T>, call: CallOptions
 }
 
 /**
- * An OpenBao standby that serves no reads passes the active node's answers on, and nothing marks them. So its answers
- * count only if their listeners or their host name differ from the active node's.
+ * An OpenBao standby that serves no reads passes the active node's responses on, and nothing marks them. So its
+ * responses count only if their listeners or their host name differ from the active node's.
  */
-function withoutForwarded(standby: Answers, active: Answers | undefined): Answers {
+function withoutForwarded(standby: NodeResponses, active: NodeResponses | undefined): NodeResponses {
   const isOwn = [listenersOf, hostnameOf].some((mark) => {
     const [own, actives] = [mark(standby), active && mark(active)];
     return own !== undefined && actives !== undefined && own !== actives;
@@ -59,15 +66,15 @@ function withoutForwarded(standby: Answers, active: Answers | undefined): Answer
   return { probe, settings: "why" in settings ? settings : NOT_ITS_OWN, host: "why" in host ? host : NOT_ITS_OWN };
 }
 
-function listenersOf({ settings }: Answers): string | undefined {
+function listenersOf({ settings }: NodeResponses): string | undefined {
   return "value" in settings ? JSON.stringify(settings.value.listeners) : undefined;
 }
 
-function hostnameOf({ host }: Answers): string | undefined {
+function hostnameOf({ host }: NodeResponses): string | undefined {
   return "value" in host ? host.value.hostname : undefined;
 }
 
-function toReading({ probe: { node, seal, failure }, settings, host }: Answers): NodeReading {
+function toReading({ probe: { node, seal, failure }, settings, host }: NodeResponses): NodeReading {
   return {
     name: node.name,
     address: node.address,

@@ -25,7 +25,7 @@ export const HARDENING_POLICY: readonly PolicyRule[] = [
   { path: "sys/policies/acl/*", capabilities: ["read"] },
 ];
 
-/** These show every token, so no collector asks for them: granting them is a decision of its own. */
+/** These show every token, so no collector requests them: granting them is a decision of its own. */
 export const ROOT_TOKENS_POLICY: readonly PolicyRule[] = [
   { path: "auth/token/accessors/", capabilities: ["list", "sudo"] },
   { path: "auth/token/lookup-accessor", capabilities: ["update"] },
@@ -99,7 +99,7 @@ async function walkPolicies(node: VaultNode, options: ReadOptions): Promise<Walk
   );
 }
 
-/** Asks in the root namespace, wherever the token is from: the cluster's root tokens live there. */
+/** Queries in the root namespace, wherever the token is from: the cluster's root tokens live there. */
 async function walkTokens(node: VaultNode, options: ReadOptions): Promise<Walk<RootToken>> {
   const { signal } = options;
   const accessors = await node.read({ ...tokenAccessors, namespace: "root" }, { signal, timeoutMs: LIST_MS });
@@ -110,7 +110,7 @@ async function walkTokens(node: VaultNode, options: ReadOptions): Promise<Walk<R
     return policies.includes("root") ? [{ accessorStart: accessor.slice(0, ACCESSOR_SHOWN), path, expires }] : [];
   };
   const walked = await walk(accessors, visit, options);
-  // A server's error may quote the accessor that it was asked for.
+  // A server's error may quote the accessor from the request.
   const cutShort = walked.cutShort?.replaceAll(/\w{20,}/gu, (word) => `${word.slice(0, ACCESSOR_SHOWN)}…`);
   return cutShort === undefined ? walked : { ...walked, cutShort };
 }

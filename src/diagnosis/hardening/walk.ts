@@ -18,7 +18,7 @@ export type Pace = Pick<HardeningLimits, "requestsPerSecond" | "maxRequests"> & 
   readonly signal: AbortSignal;
 };
 
-/** Ends a walk on a node that answers slowly, however many requests are left. */
+/** Ends a walk on a node that responds slowly, however many requests are left. */
 const LONGEST_MS = 30 * 60_000;
 
 /**

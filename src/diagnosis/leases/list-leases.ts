@@ -21,7 +21,7 @@ export const LIST_LEASES_POLICY = withChildNamespaces([
   { path: "sys/leases/lookup/*", capabilities: ["list", "sudo"] },
 ]);
 
-/** Lists one level of a node's leases. Vault answers 404 instead of an empty list. */
+/** Lists one level of a node's leases. Vault returns 404 instead of an empty list. */
 export async function listLeases(
   node: VaultNode,
   { namespace, prefix }: LeasePlace,
@@ -41,7 +41,7 @@ function emptyList(): { leases: number; readonly prefixes: string[]; prefixCount
   return { leases: 0, prefixes: [], prefixCount: 0 };
 }
 
-/** Limits the answer without its keys, and a single key. Vault's is a few hundred bytes, unless it has warnings. */
+/** Limits the response without its keys, and a single key. Vault's is a few hundred bytes, unless it has warnings. */
 const MAX_KEPT_BYTES = 64 * 1024;
 
 /** A key and the comma after it. The last key of a list has no comma, and is left to `JSON.parse`. */
@@ -49,8 +49,8 @@ const KEY = /[ \t\r\n]*"[^"\\]*(?:\\.[^"\\]*)*"[ \t\r\n]*,/uy;
 
 /**
  * Reads `{"data": {"keys": ["h1a2b…", "login/"]}}` as it arrives, because a list may have a million leases: keys are
- * counted and cut out, and the little that is left is parsed at the end. Throws `invalid-answer` for any other answer,
- * and for one that was cut off. No error quotes the answer, which holds lease ids.
+ * counted and cut out, and the little that is left is parsed at the end. Throws `invalid-answer` for any other
+ * response, and for one that was cut off. No error quotes the response, which holds lease ids.
  */
 export async function scanKeys(
   body: AsyncIterable<Uint8Array>,
@@ -58,7 +58,7 @@ export async function scanKeys(
 ): Promise<LeaseList> {
   let list = emptyList();
   const count = (key: unknown): void => {
-    if (typeof key !== "string") throw invalidAnswer(what);
+    if (typeof key !== "string") throw invalidResponse(what);
     if (!key.endsWith("/")) list.leases += 1;
     else if (list.prefixCount++ < maxPrefixes) list.prefixes.push(key);
   };
@@ -73,7 +73,7 @@ export async function scanKeys(
     }
     return text.slice(from);
   };
-  /** The answer up to the `[` of `data.keys`; undefined until that has come. */
+  /** The response up to the `[` of `data.keys`; undefined until that has come. */
   let head: string | undefined;
   let rest = "";
   for await (const chunk of body) {
@@ -82,12 +82,12 @@ export async function scanKeys(
     const keysAt = head === undefined ? findKeys(rest.slice(0, MAX_KEPT_BYTES), searched) : undefined;
     if (keysAt !== undefined) [head, rest] = [rest.slice(0, keysAt), rest.slice(keysAt)];
     if (head !== undefined) rest = cutKeys(rest);
-    if (rest.length > MAX_KEPT_BYTES) throw invalidAnswer(what);
+    if (rest.length > MAX_KEPT_BYTES) throw invalidResponse(what);
   }
   // `null` stands for the keys that were cut out. If it is gone, a second member `keys` has replaced them.
   const wasCut = list.leases + list.prefixCount > 0;
   const keys = keysOf(`${head ?? ""}${wasCut ? "null," : ""}${rest}`);
-  if (keys === undefined) throw invalidAnswer(what);
+  if (keys === undefined) throw invalidResponse(what);
   if (wasCut && keys[0] === null) keys.shift();
   else list = emptyList();
   for (const key of keys) count(key);
@@ -117,7 +117,7 @@ function parseLatin1Json(text: string): unknown {
   return parseJson(Buffer.from(text, "latin1").toString());
 }
 
-function invalidAnswer(what: string): FailureError {
+function invalidResponse(what: string): FailureError {
   return new FailureError({
     reason: "invalid-answer",
     retryable: true,

@@ -126,7 +126,7 @@ function countFailures({ kind, grown, all }: Counted): { inVain: number; errors:
   const unsuccessful = Math.max(0, countUnsuccessful(kind, grown, all));
   if (all.errors !== undefined) {
     const upTo = (most: number): number => Math.max(grown.errors, Math.min(unsuccessful, most));
-    // A mount that is half disabled answers 404.
+    // A mount that is half disabled returns 404.
     return {
       inVain: upTo(all.errors + all.notFound),
       errors: upTo(all.errors - (kind.gives === "logins" ? 0 : all.elsewhere)),
@@ -143,7 +143,7 @@ function countUnsuccessful({ gives }: MountKind, { updates, tries, ok }: MountGr
   return (gives === "certificates" ? updates : tries) - ok;
 }
 
-/** A 404 may be an answer, and a 429 or 47x is a health check's. */
+/** A 404 may be a normal result, and a 429 or 47x is the response to a health check. */
 function errorResponses({ codes }: Growth): number | undefined {
   return codes && [...codes].reduce((sum, [code, count]) => (/^(?:40[0-3]|5\d\d)$/u.test(code) ? sum + count : sum), 0);
 }

@@ -6,7 +6,7 @@ import { findStorageErrors, hasSlowReads } from "../storage-errors.ts";
 /** While one device blocks, the others write little too. */
 const FEW_REQUESTS = 2;
 
-/** If another device works, each request is answered after 20 s. On OpenBao, and after a SIGHUP, all requests hang. */
+/** If another device works, each request is served after 20 s. On OpenBao, and after a SIGHUP, all requests hang. */
 export const auditDeviceBlocks = defineProblem({
   name: "audit-device-blocks",
   severity: "critical",

@@ -4,7 +4,7 @@ import { describeFlaw } from "../describe-backup.ts";
 import type { BackupPlace } from "../facts/backups.ts";
 import { defineProblem } from "../problem.ts";
 
-/** A server can answer 200 and send half a snapshot or none, and many backup jobs save whatever they get. */
+/** A server can return 200 and send half a snapshot or none, and many backup jobs save whatever they get. */
 export const brokenBackup = defineProblem({
   name: "broken-backup",
   severity: "warning",

@@ -12,8 +12,8 @@ export const emptyCluster = defineProblem({
   alert: "VaultNoActiveNode",
   settlesMs: 60_000,
   find: ({ nodes }) => {
-    const answering = nodes.filter(({ contact }) => contact === "answers");
-    const isEmpty = answering.length > 0 && answering.every(({ status }) => status?.state === "uninitialized");
-    return isEmpty && answering.length === nodes.length ? [{}] : [];
+    const responding = nodes.filter(({ contact }) => contact === "answers");
+    const isEmpty = responding.length > 0 && responding.every(({ status }) => status?.state === "uninitialized");
+    return isEmpty && responding.length === nodes.length ? [{}] : [];
   },
 });

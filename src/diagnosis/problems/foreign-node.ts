@@ -1,7 +1,7 @@
 import { claimOf } from "../observation.ts";
 import { defineProblem } from "../problem.ts";
 
-/** Clients that a load balancer sends to this node get another cluster's answers. */
+/** Clients that a load balancer sends to this node get another cluster's responses. */
 export const foreignNode = defineProblem({
   name: "foreign-node",
   severity: "critical",

@@ -6,7 +6,8 @@ const DOUBT =
   "sealwatch has not seen the previous leader: if its log has `post-unseal setup complete` after the last `acquired lock`, it was active and hangs now";
 
 /**
- * A node that takes over answers nothing until it leads: about a second, or forever if it cannot open an audit device.
+ * A node that takes over does not respond at all until it leads: about a second, or forever if it cannot open an audit
+ * device.
  */
 export const hangingTakeover = defineProblem({
   name: "hanging-takeover",

@@ -2,7 +2,7 @@ import { formatDuration } from "../../lib/duration.ts";
 import { SLOWEST_WRITE_MS } from "../facts/writes.ts";
 import { defineProblem } from "../problem.ts";
 
-/** The leader answers reads and health checks, but no write finishes. Usually its disk hangs. */
+/** The leader responds to reads and health checks, but no write finishes. Usually its disk hangs. */
 export const leaderWritesNothing = defineProblem({
   name: "leader-writes-nothing",
   severity: "critical",

@@ -32,7 +32,7 @@ export const majoritySealed = defineProblem({
   find: (seen) => {
     const topology = topologyOf(seen);
     const sealed = votersThatAre(topology, "sealed", "waiting");
-    // A node that does not answer may still vote, unless the others show that nobody leads.
+    // A node that does not respond may still vote, unless the others show that nobody leads.
     const isCertain = seen.lead.by === "nobody" && topology.recovery === "unseal";
     const able = isCertain ? votersThatAre(topology, "unsealed") : votersThatAre(topology, "unsealed", "unreachable");
     if (isLed(seen.lead) || canElect(topology, able) || !canElect(topology, [...able, ...sealed])) return [];

@@ -1,6 +1,6 @@
 import { defineProblem } from "../problem.ts";
 
-/** The answer to `sys/leader` of a standby that cannot decrypt the leader's entry in storage. */
+/** The response to `sys/leader` of a standby that cannot decrypt the leader's entry in storage. */
 const NO_KEY = /no decryption key available for term (\d+)/u;
 
 /**

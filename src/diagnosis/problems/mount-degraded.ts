@@ -4,7 +4,7 @@ import { confirmed } from "../outcomes/baseline.ts";
 import { fewest, shares } from "../outcomes/describe.ts";
 import { defineProblem } from "../problem.ts";
 
-/** One role of several fails, or clients that rarely ask keep retrying. */
+/** One role of several fails, or clients that rarely send requests keep retrying. */
 export const mountDegraded = defineProblem({
   name: "mount-degraded",
   severity: "warning",

@@ -1,7 +1,7 @@
 import { defineProblem } from "../problem.ts";
 import { findStorageErrors } from "../storage-errors.ts";
 
-/** Also the first seconds of an outage, while the leader answers from its cache. */
+/** Also the first seconds of an outage, while the leader responds from its cache. */
 export const nodeWithoutStorage = defineProblem({
   name: "node-without-storage",
   severity: "warning",

@@ -8,7 +8,7 @@ const BY_STORAGE = {
   runbook: "high-latency",
 };
 
-/** Unlike with `audit-device-blocks`, requests are still answered. */
+/** Unlike with `audit-device-blocks`, requests are still served. */
 export const slowRequests = defineProblem({
   name: "slow-requests",
   severity: "critical",

@@ -1,7 +1,7 @@
 import { isUnlisted } from "../membership.ts";
 import { defineProblem } from "../problem.ts";
 
-/** OpenBao does not seal a node that was removed, and its standbys answer reads themselves. */
+/** OpenBao does not seal a node that was removed, and its standbys respond to reads themselves. */
 export const staleNode = defineProblem({
   name: "stale-node",
   severity: "critical",

@@ -1,7 +1,7 @@
 import { evaluateMember } from "../facts/members.ts";
 import { defineProblem } from "../problem.ts";
 
-/** Behind one address, a member that sealwatch cannot ask says nothing about whether its machine is gone. */
+/** Behind one address, a member that sealwatch cannot query says nothing about whether its machine is gone. */
 export const unheardMember = defineProblem({
   name: "unheard-member",
   severity: "warning",

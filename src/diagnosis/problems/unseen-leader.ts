@@ -5,7 +5,7 @@ import { topologyOf, canElect } from "../topology.ts";
 /** A standby that got new data within this time has a leader. */
 const LATELY_MS = 30_000;
 
-/** Too few nodes answer to rule out a leader, and none of them hears one. */
+/** Too few nodes respond to rule out a leader, and none of them hears one. */
 export const unseenLeader = defineProblem({
   name: "unseen-leader",
   severity: "critical",
@@ -39,7 +39,7 @@ export const unseenLeader = defineProblem({
     const naming = lead.naming.join(", ");
     if (lead.naming.every((name) => viewOf(nodes, name)?.status?.health?.haConnectionHealthy === false))
       return [{ detail: `${naming} do not hear ${lead.node}, which refuses sealwatch` }];
-    // Standbys keep naming a dead leader, and a proxy may answer in its place. But a quorum of them would have elected
+    // Standbys keep naming a dead leader, and a proxy may respond in its place. But a quorum of them would have elected
     // a new one, so this leader is alive.
     if (contact === "refuses-us" && canElect(topologyOf(seen), lead.naming)) return [];
     const getsData = (name: string): boolean => at - (progress.nodes[name]?.movedAt ?? 0) < LATELY_MS;

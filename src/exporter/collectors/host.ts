@@ -26,7 +26,7 @@ const diskAvailable = gauge(
   DISK,
 );
 
-/** Only the active node must answer. A standby that does not has no samples. */
+/** Only the active node must respond. A standby that does not has no samples. */
 export const host: Collector = {
   name: "host",
   help: "Memory and disks of the active node's machine, and of each standby that answers for itself. Off unless it is named in the configuration.",

@@ -1,7 +1,7 @@
 import type { NodeProbe } from "../../diagnosis/probe-nodes.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { leadsSince, rankLeaders } from "../../lib/leadership.ts";
-import { askedBefore, counter, gauge, withSamples, withValue, type Collector } from "../collector.ts";
+import { wasRequestedBefore, counter, gauge, withSamples, withValue, type Collector } from "../collector.ts";
 
 const changesTotal = counter(
   "sealwatch_cluster_leader_changes_total",
@@ -47,7 +47,7 @@ type LeaderHistory = (
 
 /** The last leader that was seen, and when its cluster was probed. */
 type Seen = {
-  readonly askedAt: Timestamp;
+  readonly requestedAt: Timestamp;
   readonly leader: Leader | undefined;
   readonly changes: number;
   /**
@@ -57,14 +57,14 @@ type Seen = {
   readonly leads: ReadonlyMap<string, Timestamp | undefined>;
 };
 
-const NOTHING: Seen = { askedAt: 0, leader: undefined, changes: 0, leads: new Map() };
+const NOTHING: Seen = { requestedAt: 0, leader: undefined, changes: 0, leads: new Map() };
 
 /** If no leader is seen for a while and then the same one again, that is not a change. */
 export function createLeaderHistory(): LeaderHistory {
   const clusters = new Map<string, Seen>();
   return (cluster, probes) => {
     const leader = leaderOf(probes);
-    const seen = see(clusters.get(cluster) ?? NOTHING, leader, askedAt(probes));
+    const seen = see(clusters.get(cluster) ?? NOTHING, leader, probeTimeOf(probes));
     clusters.set(cluster, seen);
     return { leader, changes: seen.changes };
   };
@@ -75,23 +75,23 @@ function leaderOf(probes: readonly NodeProbe[]): Leader | undefined {
   return leader === undefined ? undefined : { node: leader.node.name, since: leadsSince(leader) };
 }
 
-function askedAt(probes: readonly NodeProbe[]): Timestamp {
-  return Math.min(...probes.map((probe) => probe.askedAt));
+function probeTimeOf(probes: readonly NodeProbe[]): Timestamp {
+  return Math.min(...probes.map((probe) => probe.requestedAt));
 }
 
-/** Ignores older answers: otherwise two concurrent scrapes could count one change forward, back and forward again. */
+/** Ignores older responses: otherwise two concurrent scrapes could count one change forward, back and forward again. */
 function see(last: Seen, leader: Leader | undefined, at: Timestamp): Seen {
-  if (leader === undefined || askedBefore(at, last.askedAt)) return last;
+  if (leader === undefined || wasRequestedBefore(at, last.requestedAt)) return last;
   const leads = new Map([...last.leads, [leader.node, leader.since ?? last.leads.get(leader.node)]]);
-  if (last.leader === undefined) return { askedAt: at, leader, changes: last.changes, leads };
-  if (isOver(leader, last.leader, last.leads)) return { ...last, askedAt: at };
+  if (last.leader === undefined) return { requestedAt: at, leader, changes: last.changes, leads };
+  if (isOver(leader, last.leader, last.leads)) return { ...last, requestedAt: at };
   const changed = leader.node !== last.leader.node || differ(leader.since, last.leader.since);
   const since = leader.since ?? (changed ? undefined : last.leader.since);
-  return { askedAt: at, leader: { node: leader.node, since }, changes: last.changes + Number(changed), leads };
+  return { requestedAt: at, leader: { node: leader.node, since }, changes: last.changes + Number(changed), leads };
 }
 
 /**
- * A former leader that is cut off still claims its old leadership, and while the new leader does not answer it is the
+ * A former leader that is cut off still claims its old leadership, and while the new leader does not respond it is the
  * only node with a claim.
  */
 function isOver({ node, since }: Leader, { node: latest }: Leader, leads: Seen["leads"]): boolean {

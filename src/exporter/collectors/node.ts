@@ -4,7 +4,7 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { leaderNamed } from "../../lib/leadership.ts";
 import {
   addressProbes,
-  askedBefore,
+  wasRequestedBefore,
   counter,
   gauge,
   withSamples,
@@ -40,7 +40,7 @@ export function createNodeCollector(): Collector {
     async collect(context) {
       const { cluster, probes, note } = context;
       const found = await addressProbes(context);
-      // A node that does not answer is data, but a node of another cluster is a mistake in the configuration.
+      // A node that does not respond is data, but a node of another cluster is a mistake in the configuration.
       for (const { failure } of found) if (failure?.reason === "wrong-cluster") note(failure);
       return [
         ...READINGS.map((each) => readFamily(each, found)),
@@ -105,13 +105,13 @@ function different(values: readonly (string | undefined)[]): number {
 type UnsealRestarts = (cluster: string, probes: readonly NodeProbe[]) => ReadonlyMap<string, number>;
 
 type Seen = {
-  readonly askedAt: Timestamp;
+  readonly requestedAt: Timestamp;
   /** Of the unseal that is in progress or was abandoned; empty if there is none to compare with. */
   readonly nonce: string;
   readonly restarts: number;
 };
 
-const NEVER: Seen = { askedAt: 0, nonce: "", restarts: 0 };
+const NEVER: Seen = { requestedAt: 0, nonce: "", restarts: 0 };
 
 /**
  * A new nonce while a node stays sealed means that the unseal was restarted, and the key shares given before no longer
@@ -128,10 +128,10 @@ export function createUnsealRestarts(): UnsealRestarts {
   };
 }
 
-/** Ignores older answers: otherwise two concurrent scrapes could count one change more than once. */
-function see(last: Seen, { seal, askedAt }: NodeProbe): Seen {
-  if (seal === undefined || askedBefore(askedAt, last.askedAt)) return last;
-  if (!seal.sealed) return { ...last, askedAt, nonce: "" };
-  if (seal.nonce === "" || seal.nonce === last.nonce) return { ...last, askedAt };
-  return { askedAt, nonce: seal.nonce, restarts: last.restarts + Number(last.nonce !== "") };
+/** Ignores older responses: otherwise two concurrent scrapes could count one change more than once. */
+function see(last: Seen, { seal, requestedAt }: NodeProbe): Seen {
+  if (seal === undefined || wasRequestedBefore(requestedAt, last.requestedAt)) return last;
+  if (!seal.sealed) return { ...last, requestedAt, nonce: "" };
+  if (seal.nonce === "" || seal.nonce === last.nonce) return { ...last, requestedAt };
+  return { requestedAt, nonce: seal.nonce, restarts: last.restarts + Number(last.nonce !== "") };
 }

@@ -156,7 +156,7 @@ async function readTopology(
 }
 
 /**
- * With another storage, raft may still hold the lock (`ha_storage`). So the server is asked: without raft it does not
+ * With another storage, raft may still hold the lock (`ha_storage`). So the server is queried: without raft it does not
  * have the path.
  */
 async function mayHaveRaft(node: VaultNode, { storageType }: SysSealStatus, budget: CallOptions): Promise<boolean> {

@@ -47,7 +47,7 @@ const TIMERS: readonly Timer[] = [
     ),
   },
   {
-    // Not `audit_log_response`: that is mostly the time to hash large answers, such as `sys/metrics` for this scrape.
+    // Not `audit_log_response`: that is mostly the time to hash large responses, such as `sys/metrics` for this scrape.
     native: "audit_log_request",
     count: counter(
       "sealwatch_audit_writes_total",

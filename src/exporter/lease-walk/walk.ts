@@ -12,7 +12,7 @@ import { samplesWithin } from "../native/samples.ts";
 
 /** The time limit for finding the active node, and for reading its metrics. */
 const CALL_MS = 5000;
-/** Below Vault's own limit of 90 s for a request. A list that takes longer is too expensive to ask for. */
+/** Below Vault's own limit of 90 s for a request. A list that takes longer is too expensive to request. */
 const LIST_MS = 60_000;
 
 type ClusterWalkOptions = Omit<WalkOptions, "node"> & { readonly cluster: VaultCluster };
@@ -109,12 +109,12 @@ function createPace(
 }
 
 const HEALTH_MS = 5000;
-/** Five answers make the baseline, and three slow ones in a row a slow node: a single one may be our own pause. */
-const BASELINE_ANSWERS = 5;
-const SLOW_ANSWERS = 3;
+/** Five responses make the baseline, and three slow ones in a row a slow node: a single one may be our own pause. */
+const BASELINE_RESPONSES = 5;
+const SLOW_RESPONSES = 3;
 /** The health check follows a list only if this much time has passed since the last one. */
 const EVERY_MS = 100;
-/** An answer within this time is never slow, however fast the baseline was. */
+/** A response within this time is never slow, however fast the baseline was. */
 const NEVER_SLOW_MS = 50;
 
 /** Returns a reason to stop the walk, if there is one. Skips the call if it was just made, unless `force` is set. */
@@ -122,7 +122,7 @@ type Watch = (force: boolean) => Promise<Warning | undefined>;
 
 type Warning = "standby" | "slow";
 
-/** `maxLatency` is how many times longer than the baseline an answer may take. */
+/** `maxLatency` is how many times longer than the baseline a response may take. */
 type WatchOptions = {
   readonly node: VaultNode;
   readonly maxLatency: number;
@@ -131,28 +131,28 @@ type WatchOptions = {
 };
 
 /**
- * Measures how fast a node answers `sys/health` (no token, no storage) before the walk, and returns a function that
+ * Measures how fast a node responds to `sys/health` (no token, no storage) before the walk, and returns a function that
  * compares with that: `slow` if the node takes longer, `standby` if it no longer leads. Both functions throw if the
- * node does not answer.
+ * node does not respond.
  */
 async function watchNode(options: WatchOptions): Promise<Watch> {
   const { clock, maxLatency, node, signal } = options;
-  const ask = async () => {
-    const askedAt = clock.now();
+  const checkHealth = async () => {
+    const sentAt = clock.now();
     const { sealed, standby } = await node.health({ timeoutMs: HEALTH_MS, signal });
-    return { tookMs: clock.now() - askedAt, leads: !sealed && !standby };
+    return { tookMs: clock.now() - sentAt, leads: !sealed && !standby };
   };
   const baseline: number[] = [];
-  while (baseline.length < BASELINE_ANSWERS) baseline.push((await ask()).tookMs);
+  while (baseline.length < BASELINE_RESPONSES) baseline.push((await checkHealth()).tookMs);
   const limitMs = Math.max(NEVER_SLOW_MS, median(baseline) * maxLatency);
 
-  let lastAskedAt = clock.now();
+  let lastCheckedAt = clock.now();
   return async (force) => {
-    if (!force && cacheAge(lastAskedAt, clock.now()) < EVERY_MS) return undefined;
-    for (let answers = 0; answers < SLOW_ANSWERS; answers++) {
-      const { tookMs, leads } = await ask();
+    if (!force && cacheAge(lastCheckedAt, clock.now()) < EVERY_MS) return undefined;
+    for (let responses = 0; responses < SLOW_RESPONSES; responses++) {
+      const { tookMs, leads } = await checkHealth();
       if (!leads) return "standby";
-      lastAskedAt = clock.now();
+      lastCheckedAt = clock.now();
       if (tookMs <= limitMs) return undefined;
     }
     return "slow";

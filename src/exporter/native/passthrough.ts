@@ -36,7 +36,7 @@ type Passthrough = {
    * aborts every call.
    */
   readonly page: AsyncIterable<Uint8Array>;
-  /** One for each node that was asked; complete once the page has ended. */
+  /** One for each node that was queried; complete once the page has ended. */
   readonly outcomes: () => readonly NodeOutcome[];
   /** The wanted samples of a cluster's active node; settles when that node's page has ended. Throws like any call. */
   readonly native: (cluster: string) => Promise<readonly NativeSample[]>;
@@ -52,7 +52,7 @@ type NodeOutcome = {
 
 /** No node is called until `page` is read. */
 export function createPassthrough(options: PassthroughOptions): Passthrough {
-  const pages: AskedNode[] = [];
+  const pages: NodeFetch[] = [];
   const natives = new Map(options.clusters.map(({ cluster }) => [cluster.name, createNative(options.wanted)]));
   return {
     page: readPages(options, pages, natives),
@@ -73,7 +73,7 @@ function createNative(wanted: readonly string[]): Native {
 
 async function* readPages(
   options: PassthroughOptions,
-  pages: AskedNode[],
+  pages: NodeFetch[],
   natives: ReadonlyMap<string, Native>,
 ): AsyncGenerator<Uint8Array> {
   const left = new AbortController();
@@ -82,7 +82,7 @@ async function* readPages(
   try {
     const opening = options.clusters.map(async (reads) => {
       const native = natives.get(reads.cluster.name) ?? createNative([]);
-      const asked = await askNodes(reads, { ...options, signal }, native.capture);
+      const asked = await fetchNodePages(reads, { ...options, signal }, native.capture);
       const active = asked.find(({ isActive }) => isActive);
       // The collectors need not wait for the other nodes' pages.
       void active?.page?.whenEnded.then(() => settle(native, active));
@@ -102,14 +102,14 @@ async function* readPages(
 }
 
 /** Hands the samples to the collectors, unless the active node's page could not be read to its end. */
-function settle({ capture, done }: Native, active: AskedNode): void {
+function settle({ capture, done }: Native, active: NodeFetch): void {
   const { failure } = outcomeOf(active);
   if (failure === undefined) done.resolve(capture.samples);
   else done.reject(new FailureError(failure));
 }
 
 /** Has either a page or a failure. A standby of Vault has neither, because it has no page of its own. */
-type AskedNode = {
+type NodeFetch = {
   readonly cluster: string;
   readonly node: string;
   readonly isActive: boolean;
@@ -117,7 +117,7 @@ type AskedNode = {
   readonly failure?: Failure;
 };
 
-function outcomeOf({ cluster, node, page, failure }: AskedNode): NodeOutcome {
+function outcomeOf({ cluster, node, page, failure }: NodeFetch): NodeOutcome {
   const broken = page?.ended === false ? clientLeft(node) : page?.failure;
   return { cluster, node, tally: page?.tally ?? createTally(), failure: failure ?? broken };
 }
@@ -127,7 +127,7 @@ function clientLeft(node: string): Failure {
   return { reason: "aborted", retryable: true, message };
 }
 
-async function noActiveNode({ cluster: { name: cluster, oneAddress }, active }: ClusterReads): Promise<AskedNode> {
+async function noActiveNode({ cluster: { name: cluster, oneAddress }, active }: ClusterReads): Promise<NodeFetch> {
   const leader = oneAddress?.entry() && (await active().catch(() => undefined));
   if (leader !== undefined) {
     const failure = toFailure(outOfReach(leader.name, sysMetrics.path));
@@ -138,15 +138,15 @@ async function noActiveNode({ cluster: { name: cluster, oneAddress }, active }: 
 }
 
 /**
- * Asks the nodes of one cluster for their metrics, in parallel. The probes, which carry no token, MUST come first:
+ * Queries the nodes of one cluster for their metrics, in parallel. The probes, which carry no token, MUST come first:
  * otherwise a node of another cluster would receive our token, and a frozen node would be waited for twice. Never
  * throws.
  */
-async function askNodes(
+async function fetchNodePages(
   reads: ClusterReads,
   options: PassthroughOptions,
   capture: NativeCapture,
-): Promise<readonly AskedNode[]> {
+): Promise<readonly NodeFetch[]> {
   const { cluster } = reads;
   const [probes, leader] = await Promise.all([addressProbes(reads), reads.active().catch(() => undefined)]);
   const entry = cluster.oneAddress?.entry();
@@ -159,7 +159,7 @@ async function askNodes(
   const asked = options.config.mode === "all" ? all : all.filter(isActive);
   const isAlone = asked.length === 1 && options.clusters.length === 1;
   return await Promise.all(
-    asked.map(async (probe): Promise<AskedNode> => {
+    asked.map(async (probe): Promise<NodeFetch> => {
       const who = { cluster: cluster.name, node: probe.node.name, isActive: isActive(probe) };
       try {
         if (probe.state === "unreachable" && probe.failure !== undefined) throw new FailureError(probe.failure);

@@ -106,7 +106,7 @@ function createConnect(options: ConnectOptions): (target: Target) => Promise<Soc
     buildConnector({
       timeout: connectMs,
       allowH2: false,
-      // Set explicitly. Otherwise NODE_TLS_REJECT_UNAUTHORIZED=0 would send the token to any server that answers.
+      // Set explicitly. Otherwise NODE_TLS_REJECT_UNAUTHORIZED=0 would send the token to any server that responds.
       rejectUnauthorized: true,
       ...(lookup === undefined ? {} : { lookup }),
       ...(secureContext === undefined ? {} : { secureContext }),

@@ -47,13 +47,13 @@ export async function download(url: URL, { proxies, timers, signal }: Options): 
     }
   };
   const limits = { timeoutMs: LONGEST_MS, maxBytes: Infinity, signal: AbortSignal.any([signal, silent.signal]) };
-  const answer = await patiently(openStream(dispatcher, { method: "GET", url: url.href, headers: {}, ...limits }));
-  if (answer.statusCode !== 200) {
+  const response = await patiently(openStream(dispatcher, { method: "GET", url: url.href, headers: {}, ...limits }));
+  if (response.statusCode !== 200) {
     await dispatcher.destroy();
-    throw fail(...whyRefused(answer, url));
+    throw fail(...whyRefused(response, url));
   }
   const content = async function* (): AsyncGenerator<Uint8Array> {
-    const pieces = answer.body[Symbol.asyncIterator]();
+    const pieces = response.body[Symbol.asyncIterator]();
     try {
       for (let next = await patiently(pieces.next()); next.done !== true; next = await patiently(pieces.next()))
         yield next.value;
@@ -61,17 +61,17 @@ export async function download(url: URL, { proxies, timers, signal }: Options): 
       await dispatcher.destroy();
     }
   };
-  return { bytes: Number(answer.headers["content-length"]) || undefined, content: content() };
+  return { bytes: Number(response.headers["content-length"]) || undefined, content: content() };
 }
 
 function whyRefused({ statusCode, headers }: WireStream, url: URL): readonly [FailureReason, string] {
-  const answered = `the server answered ${statusCode}`;
+  const statusText = `the server answered ${statusCode}`;
   if (statusCode >= 300 && statusCode < 400) {
     const host = URL.parse(headers["location"] ?? "?", url.href)?.host ?? url.host;
-    return ["refused", `${answered}, a redirect to ${host}, which sealwatch does not follow; give the final URL`];
+    return ["refused", `${statusText}, a redirect to ${host}, which sealwatch does not follow; give the final URL`];
   }
-  if (statusCode === 404) return ["not-found", `${answered}; check the URL`];
+  if (statusCode === 404) return ["not-found", `${statusText}; check the URL`];
   if (statusCode === 400 || statusCode === 401 || statusCode === 403)
-    return ["denied", `${answered}; it needs a presigned URL that has not expired, in quotes because of its &`];
-  return ["server-error", `${answered}; check the server`];
+    return ["denied", `${statusText}; it needs a presigned URL that has not expired, in quotes because of its &`];
+  return ["server-error", `${statusText}; check the server`];
 }

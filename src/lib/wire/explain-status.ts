@@ -1,6 +1,6 @@
 import type { FailureReason } from "../failure.ts";
 import { isRecord, parseJson } from "../json.ts";
-import type { ServiceAnswer } from "./service-client.ts";
+import type { ServiceResponse } from "./service-client.ts";
 
 /** What a client knows about its service, for the advice. */
 export type StatusHints = {
@@ -12,12 +12,12 @@ export type StatusHints = {
   readonly ifNotFound?: string;
 };
 
-/** Explains an answer that is not the expected one, with the server's own reason. `why` ends with the advice. */
+/** Explains a response that is not the expected one, with the server's own reason. `why` ends with the advice. */
 export function explainStatus(
-  answer: ServiceAnswer,
+  response: ServiceResponse,
   { service, urlKey, ifDenied, ifNotFound = `check ${urlKey}` }: StatusHints,
 ): { readonly reason: FailureReason; readonly why: string } {
-  const { statusCode: status, headers, text, quote } = answer;
+  const { statusCode: status, headers, text, quote } = response;
   if (status < 300)
     return { reason: "invalid-answer", why: `its answer (${status}) is not what ${service} sends; check ${urlKey}` };
   if (status < 400) {

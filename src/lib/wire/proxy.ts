@@ -61,8 +61,8 @@ function isInNetwork(address: string, network: string): boolean {
 }
 
 /**
- * Asks a proxy for a tunnel to a server (CONNECT). Throws reason `unreachable`, naming the proxy without its password.
- * `key` is where the configuration names the proxy, if the environment does not.
+ * Opens a tunnel to a server through a proxy (CONNECT). Throws reason `unreachable`, naming the proxy without its
+ * password. `key` is where the configuration names the proxy, if the environment does not.
  */
 export async function openTunnel(proxy: URL, target: Target, timeoutMs: number, key?: string): Promise<Socket> {
   const { promise, resolve, reject } = Promise.withResolvers<Socket>();

@@ -30,15 +30,15 @@ export class CutOff extends Error {
 }
 
 /**
- * Sends one request and reads its whole answer; follows no redirect. Throws `CutOff` when the time is over, the caller
- * gave up or the answer is too large, and the socket's own error otherwise.
+ * Sends one request and reads its whole response; follows no redirect. Throws `CallAbortedError` when the time is over,
+ * the caller gave up or the response is too large, and the socket's own error otherwise.
  */
 export async function send(dispatcher: Dispatcher, request: WireRequest): Promise<WireResponse> {
   const { promise, resolve, reject } = Promise.withResolvers<WireResponse>();
   let head: Head = { statusCode: 0, headers: {} };
   const chunks: Buffer[] = [];
   exchange(dispatcher, request, {
-    head: (answered) => (head = answered),
+    head: (received) => (head = received),
     data: (chunk) => chunks.push(chunk),
     end: () => {
       const [first, ...others] = chunks;
@@ -57,8 +57,9 @@ export type WireStream = Omit<WireResponse, "text"> & { readonly body: AsyncIter
 const AHEAD_BYTES = 256 * 1024;
 
 /**
- * Sends one request and gives its answer's body as it comes; follows no redirect. Both the call and the iteration throw
- * `CutOff` when the time is over, the caller gave up or the answer is too large, and the socket's own error otherwise.
+ * Sends one request and gives its response's body as it comes; follows no redirect. Both the call and the iteration
+ * throw `CallAbortedError` when the time is over, the caller gave up or the response is too large, and the socket's own
+ * error otherwise.
  */
 export async function openStream(dispatcher: Dispatcher, request: WireRequest): Promise<WireStream> {
   const { promise, resolve, reject } = Promise.withResolvers<WireStream>();

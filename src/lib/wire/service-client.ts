@@ -25,31 +25,31 @@ export type ServiceOptions = {
 export type ServiceRequest = Omit<WireRequest, "headers"> & {
   /** The configured headers win over these. */
   readonly headers?: WireRequest["headers"];
-  /** The answer's body is not read. */
+  /** The response's body is not read. */
   readonly isHeadOnly?: true;
 };
 
-export type ServiceAnswer = WireResponse & {
+export type ServiceResponse = WireResponse & {
   /** Removes the request's secrets: a server may echo them, and `redact` cannot recognise an arbitrary one. */
   readonly hideSecrets: (text: string) => string;
   /** Prepares the server's text for a message: one short line, without a secret or a header's value. */
   readonly quote: (message: string) => string;
 };
 
-/** A request that got no answer. The caller puts "cannot …" before the message. */
+/** A request that got no response. The caller puts "cannot …" before the message. */
 export class RequestFailure extends FailureError {
   readonly why: string;
   /** The server certainly did not get the request. */
   readonly isUnsent: boolean;
 
-  constructor({ why, advice, isUnsent, handshake, reason, retryable = true }: Unanswered) {
+  constructor({ why, advice, isUnsent, handshake, reason, retryable = true }: RequestFailureDetails) {
     super({ reason, retryable, obstacle: handshake, message: advice === undefined ? why : `${why}; ${advice}` });
     this.why = why;
     this.isUnsent = isUnsent;
   }
 }
 
-type Unanswered = Pick<Failure, "reason"> & {
+type RequestFailureDetails = Pick<Failure, "reason"> & {
   readonly why: string;
   readonly advice?: string;
   readonly isUnsent: boolean;
@@ -58,8 +58,8 @@ type Unanswered = Pick<Failure, "reason"> & {
 };
 
 export type ServiceClient = {
-  /** Gives an answer with any status code, and follows no redirect. Throws only `RequestFailure`. */
-  readonly send: (request: ServiceRequest) => Promise<ServiceAnswer>;
+  /** Gives a response with any status code, and follows no redirect. Throws only `RequestFailure`. */
+  readonly send: (request: ServiceRequest) => Promise<ServiceResponse>;
   /** Throws `FailureError` if a secret or a TLS file cannot be used now. */
   readonly check: () => Promise<void>;
   /** Ends the running requests, and refuses later ones. */
@@ -82,11 +82,11 @@ export function createServiceClient(settings: HttpSettings, options: ServiceOpti
         const { headers, secrets } = await readHeaders(settings, environment);
         const connect = { tls, ...(await readProxy(settings, options)), onSocket: () => (isConnected = true) };
         const signal = AbortSignal.any([closing.signal, ...(request.signal === undefined ? [] : [request.signal])]);
-        const answer = await exchange(
+        const response = await exchange(
           { ...request, signal, headers: { accept: "*/*", "user-agent": "sealwatch", ...request.headers, ...headers } },
           { ...connect, connectMs: Math.min(options.connectMs ?? Infinity, request.timeoutMs) },
         );
-        return { ...answer, ...hiding(secrets, Object.values(headers)) };
+        return { ...response, ...hiding(secrets, Object.values(headers)) };
       } catch (error) {
         throw requestFailure(error, request, options, isConnected);
       }
@@ -149,7 +149,7 @@ async function readProxy(
 
 const MAX_QUOTE_LENGTH = 300;
 
-function hiding(secrets: readonly string[], values: readonly string[]): Omit<ServiceAnswer, keyof WireResponse> {
+function hiding(secrets: readonly string[], values: readonly string[]): Omit<ServiceResponse, keyof WireResponse> {
   // A service may echo the request as it is, inside JSON or inside a URL.
   const echoes = secrets
     .flatMap((secret) => [secret, JSON.stringify(secret).slice(1, -1), encodeURIComponent(secret)])

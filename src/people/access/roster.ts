@@ -102,16 +102,16 @@ function membership(group: ListedGroup, evidence: Evidence): Membership {
   if (group.claim !== undefined && hasClaim?.(group.claim) === true) return { by: "the ID token" };
   const { name, slackUserGroup } = group;
   const onCall = evidence.isOnCall?.(name);
-  const answers = [
+  const readings = [
     {
       by: `Slack user group ${slackUserGroup}`,
       answer: slackUserGroup === undefined ? undefined : evidence.inSlackGroup?.(slackUserGroup),
     },
     { by: "on call now", answer: onCall },
   ];
-  const found = answers.find(({ answer }) => answer?.ok === true && answer.value);
+  const found = readings.find(({ answer }) => answer?.ok === true && answer.value);
   if (found !== undefined) return { by: found.by };
-  const [why] = answers.flatMap(({ answer }) => (answer?.ok === false ? [answer.why] : []));
+  const [why] = readings.flatMap(({ answer }) => (answer?.ok === false ? [answer.why] : []));
   if (why !== undefined) return unread(name, why, evidence);
   return onCall?.note === undefined ? {} : { untold: onCall.note };
 }

@@ -1,6 +1,4 @@
-/**
- * The answer of an external source, or a clause that says why there is none: `could not be read from Slack since …`.
- */
+/** A value from an external source, or a clause that says why there is none: `could not be read from Slack since …`. */
 export type LookupResult<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly why: string };
 
 /** Only a `member` is a full member of our workspace or organisation. */
@@ -26,7 +24,7 @@ export type SlackDirectory = {
 
 const LOOPBACK = /^(?:localhost|127(?:[.]\d{1,3}){3}|\[::1\])$/u;
 
-/** Whether answers from this address cannot be altered in transit: https, or http on loopback. */
+/** Whether responses from this address cannot be altered in transit: https, or http on loopback. */
 export function isProtectedAddress(address: string): boolean {
   if (!URL.canParse(address)) return false;
   const { protocol, hostname } = new URL(address);

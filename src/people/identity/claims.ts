@@ -3,7 +3,7 @@ import type { GroupClaim } from "../access/roster.ts";
 
 export type Claims = { readonly [name: string]: unknown };
 
-/** What an issuer says of a person: in the ID token and, if it was asked, at its userinfo endpoint. */
+/** An issuer's claims about a person: from the ID token and, if it was queried, the userinfo endpoint. */
 export type Said = { readonly token: Claims & { readonly sub: string }; readonly userinfo?: Claims };
 
 /** The claims that the configuration reads. `groups` are the names of those that groups depend on. */

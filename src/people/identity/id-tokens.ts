@@ -5,14 +5,14 @@ import { FailureError } from "../../lib/failure.ts";
 import type { Secret } from "../../lib/secret.ts";
 import type { ProxyVariables } from "../../lib/wire/proxy.ts";
 import type { GroupClaim } from "../access/roster.ts";
-import { openIssuer, type IssuerConnection } from "./ask-service.ts";
+import { openIssuer, type IssuerConnection } from "./identity-service.ts";
 import { isComplete, personIn, refused, type Claims, type VerifiedToken, type WantedClaims } from "./claims.ts";
 import { ALGORITHMS, createIssuerKeys, UnlistedAlgorithm } from "./issuer-keys.ts";
 
 /** Verifies the ID tokens of one issuer. Throws `FailureError` with the reason `denied` for an invalid token. */
 export type IdTokens = { readonly verify: (token: Secret, more?: Verifying) => Promise<VerifiedToken> };
 
-/** Asks the issuer's userinfo endpoint; undefined if it has none. Throws `FailureError`. */
+/** Queries the issuer's userinfo endpoint; undefined if it has none. Throws `FailureError`. */
 export type ReadUserinfo = () => Promise<Claims | undefined>;
 
 type Verifying = {
@@ -41,7 +41,7 @@ export type IdTokensOptions = {
 
 const SKEW_SECONDS = 30;
 
-/** The size of an HTTP header. It does not limit the issuer's own answer, which may list hundreds of groups. */
+/** The size of an HTTP header. It does not limit the issuer's own response, which may list hundreds of groups. */
 const MOST_CHARACTERS = 16_384;
 
 /** The claims that we rely on; all others are kept as they are. */

@@ -4,9 +4,9 @@ import type { Clock, Timestamp } from "../../lib/clock.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { parseUntrusted } from "../../lib/parse-untrusted.ts";
 import { isProtectedAddress } from "../access/sources.ts";
-import { readJson, type AskOptions } from "./ask-service.ts";
+import { readJson, type IdentityRequestOptions } from "./identity-service.ts";
 
-type IssuerKeysOptions = Omit<AskOptions, "what"> & {
+type IssuerKeysOptions = Omit<IdentityRequestOptions, "what"> & {
   readonly issuer: string;
   readonly clock: Clock;
 };

@@ -3,7 +3,7 @@ import { FailureError, toFailure } from "../../lib/failure.ts";
 import { Secret } from "../../lib/secret.ts";
 import type { ProxyVariables } from "../../lib/wire/proxy.ts";
 import { isProtectedAddress } from "../access/sources.ts";
-import { askService, openIssuer, type IssuerConnection } from "./ask-service.ts";
+import { requestService, openIssuer, type IssuerConnection } from "./identity-service.ts";
 import type { Claims } from "./claims.ts";
 import type { OidcSettings, ReadUserinfo } from "./id-tokens.ts";
 import type { PendingSignIn } from "./sessions.ts";
@@ -13,8 +13,8 @@ import { signInFailure, type Attempt } from "./sign-in-failure.ts";
 export type OidcClient = {
   /** Where to send the browser, and what it must bring back. */
   readonly begin: (next: string) => Promise<{ readonly url: string; readonly pending: PendingSignIn }>;
-  /** Exchanges the provider's answer for an ID token with the right nonce. The caller MUST verify its signature. */
-  readonly finish: (answer: URLSearchParams, pending: PendingSignIn) => Promise<Granted>;
+  /** Exchanges the provider's response for an ID token with the right nonce. The caller MUST verify its signature. */
+  readonly finish: (callbackParams: URLSearchParams, pending: PendingSignIn) => Promise<Granted>;
 };
 
 type Granted = { readonly idToken: Secret; readonly readUserinfo: ReadUserinfo };
@@ -57,12 +57,12 @@ export function createOidcClient(options: OidcClientOptions): OidcClient {
         for (const [name, value] of Object.entries(parameters)) url.searchParams.set(name, value);
         return { url: url.href, pending };
       }),
-    finish: async (answer, { state, nonce, verifier }) => {
+    finish: async (callbackParams, { state, nonce, verifier }) => {
       const secret = await readClientSecret?.();
-      const secrets = [secret, new Secret(answer.get("code") ?? ""), new Secret(verifier)];
+      const secrets = [secret, new Secret(callbackParams.get("code") ?? ""), new Secret(verifier)];
       return await explained({ ...attempt, secrets }, async () => {
         const server = await discover();
-        const code = oauth.validateAuthResponse(server, client, answer, state);
+        const code = oauth.validateAuthResponse(server, client, callbackParams, state);
         const login = clientLogin(server, secret);
         const sent = oauth.authorizationCodeGrantRequest(server, client, login, code, redirectUri, verifier, http);
         const tokens = await oauth.processAuthorizationCodeResponse(server, client, await sent, {
@@ -86,9 +86,9 @@ async function userinfoOf(
   if (server.userinfo_endpoint === undefined) return undefined;
   let status = 200;
   try {
-    const answer = await oauth.userInfoRequest(server, client, accessToken, http);
-    ({ status } = answer);
-    return await oauth.processUserInfoResponse(server, client, oauth.skipSubjectCheck, answer);
+    const callbackParams = await oauth.userInfoRequest(server, client, accessToken, http);
+    ({ status } = callbackParams);
+    return await oauth.processUserInfoResponse(server, client, oauth.skipSubjectCheck, callbackParams);
   } catch (error) {
     const why = status === 200 ? toFailure(error).message : `it answers HTTP ${status}`;
     const message = `cannot read your claims at the userinfo endpoint of ${server.issuer}: ${why}`;
@@ -99,16 +99,22 @@ async function userinfoOf(
 function httpOptions({ oidc, proxies }: OidcClientOptions) {
   const about = { what: `the answer of ${oidc.issuer}`, timeoutMs: 5000, service: openIssuer(oidc, proxies) };
   return {
-    // `askService` allows plain HTTP on loopback only.
+    // `requestService` allows plain HTTP on loopback only.
     [oauth.allowInsecureRequests]: true,
     [oauth.customFetch]: async (
       url: string,
       sent: oauth.CustomFetchOptions<"GET" | "POST", URLSearchParams | undefined>,
     ) => {
       const { method, headers, body } = sent;
-      const answer = await askService({ url, method, headers, ...(body && { body: body.toString() }) }, about);
-      const type = answer.headers["content-type"] ?? "";
-      return new Response(answer.text, { status: answer.statusCode, headers: { "content-type": type } });
+      const callbackParams = await requestService(
+        { url, method, headers, ...(body && { body: body.toString() }) },
+        about,
+      );
+      const type = callbackParams.headers["content-type"] ?? "";
+      return new Response(callbackParams.text, {
+        status: callbackParams.statusCode,
+        headers: { "content-type": type },
+      });
     },
   };
 }

@@ -3,7 +3,7 @@ import { FailureError } from "../../lib/failure.ts";
 import type { HttpSettings } from "../../lib/http-settings.ts";
 import { parseUntrusted } from "../../lib/parse-untrusted.ts";
 import type { ProxyVariables } from "../../lib/wire/proxy.ts";
-import { openIdentityService, readJson } from "./ask-service.ts";
+import { openIdentityService, readJson } from "./identity-service.ts";
 
 /** An on-call schedule. Without `url`, the service's own address is used. */
 export type OnCallSchedule = Omit<HttpSettings, "basicAuth"> & {
@@ -21,22 +21,22 @@ type Service = {
   /** What stands before the key in `Authorization`. */
   readonly prefix: string;
   readonly accept: string;
-  /** Undefined if the answer has another shape. */
-  readonly page: (answer: unknown, schedule: string) => Page | undefined;
+  /** Undefined if the response has another shape. */
+  readonly page: (response: unknown, schedule: string) => Page | undefined;
   readonly ifEmpty: string;
 };
 
 /** `next` is the number of entries on this page, if another follows. */
 type Page = { readonly emails: readonly string[]; readonly next?: number };
 
-const PagerDutyAnswer = z.object({
+const PagerDutyResponse = z.object({
   oncalls: z.array(
     z.object({ user: z.object({ email: z.string().optional() }), schedule: z.object({ id: z.string() }).nullish() }),
   ),
   more: z.boolean().nullish(),
 });
 
-const OpsgenieAnswer = z.object({ data: z.object({ onCallRecipients: z.array(z.string()).default([]) }) });
+const OpsgenieResponse = z.object({ data: z.object({ onCallRecipients: z.array(z.string()).default([]) }) });
 
 const UUID = /^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/iu;
 
@@ -48,8 +48,8 @@ const SERVICES: Readonly<Record<OnCallSchedule["service"], Service>> = {
       `/oncalls?schedule_ids[]=${encodeURIComponent(schedule)}&include[]=users&limit=${offset === 0 ? 25 : `100&offset=${offset}`}`,
     prefix: "Token token=",
     accept: "application/vnd.pagerduty+json;version=2",
-    page: (answer, schedule) => {
-      const { oncalls, more } = parseUntrusted(PagerDutyAnswer, answer).data ?? {};
+    page: (response, schedule) => {
+      const { oncalls, more } = parseUntrusted(PagerDutyResponse, response).data ?? {};
       if (oncalls === undefined) return undefined;
       // Filtered again, so that a filter that was ignored cannot make the whole company's on-calls approvers.
       const emails = oncalls.filter((each) => each.schedule?.id === schedule).flatMap(({ user }) => user.email ?? []);
@@ -65,15 +65,15 @@ const SERVICES: Readonly<Record<OnCallSchedule["service"], Service>> = {
       `/v2/schedules/${encodeURIComponent(schedule)}/on-calls?flat=true&scheduleIdentifierType=${UUID.test(schedule) ? "id" : "name"}`,
     prefix: "GenieKey ",
     accept: "application/json",
-    page: (answer) => {
-      const emails = parseUntrusted(OpsgenieAnswer, answer).data?.data.onCallRecipients;
+    page: (response) => {
+      const emails = parseUntrusted(OpsgenieResponse, response).data?.data.onCallRecipients;
       return emails && { emails };
     },
     ifEmpty: "check that it is enabled and has a shift now",
   },
 };
 
-/** Slack waits three seconds for the answer to a form, and a role is looked up before it. */
+/** Slack waits three seconds for the response to a form, and a role is looked up before it. */
 const TIMEOUT_MS = 2000;
 
 /** PagerDuty has an entry for each level of each escalation policy that uses the schedule, with the whole user. */
@@ -81,9 +81,9 @@ const MOST_PAGES = 10;
 const PAGE_BYTES = 2 * 1024 * 1024;
 
 /** The e-mail addresses, in lower case, of the people who are on call now. Throws `FailureError`. */
-export async function readOnCall(asked: OnCallSchedule, env: ProxyVariables): Promise<ReadonlySet<string>> {
-  const { name, path, prefix, accept, page, url: usual } = SERVICES[asked.service];
-  const { schedule, token, url = usual, ...connection } = asked;
+export async function readOnCall(config: OnCallSchedule, env: ProxyVariables): Promise<ReadonlySet<string>> {
+  const { name, path, prefix, accept, page, url: usual } = SERVICES[config.service];
+  const { schedule, token, url = usual, ...connection } = config;
   const what = `the schedule ${schedule} from ${name}`;
   const advice = { ifDenied: "check onCall.token", ifNotFound: "check onCall.schedule and onCall.url" };
   const messages = { service: name, section: "onCall", urlKey: "onCall.url", ...advice };

@@ -3,7 +3,7 @@ import { FailureError, toFailure } from "../../lib/failure.ts";
 import { isRecord } from "../../lib/json.ts";
 import { redact, type Secret } from "../../lib/secret.ts";
 
-/** The provider answered with an error of OAuth. */
+/** The provider returned an OAuth error. */
 export class ProviderRefusal extends FailureError {
   /** The provider's error description, for the log. NEVER show it: it comes through the browser, so a link can dictate it. */
   readonly description: string | undefined;
@@ -41,7 +41,7 @@ export function signInFailure(error: unknown, { issuer, scopes, secrets = [] }: 
 
 const SEE_LOG = "sealwatch's log has the provider's reason";
 
-/** The client's secret has not been used yet. Entra ID answers an unknown scope with `invalid_client`. */
+/** The client's secret has not been used yet. Entra ID rejects an unknown scope with `invalid_client`. */
 function atLogin(code: string, scopes: readonly string[]): string {
   const setting = `signIn.oidc.scopes (${scopes.join(", ") || "none"})`;
   switch (code) {
@@ -60,7 +60,7 @@ function atLogin(code: string, scopes: readonly string[]): string {
   }
 }
 
-/** Keycloak answers a wrong secret with `unauthorized_client`. */
+/** Keycloak rejects a wrong secret with `unauthorized_client`. */
 function atTokenEndpoint(code: string): string {
   return code === "invalid_client" || code === "unauthorized_client"
     ? "check access.oidc.audience and signIn.oidc.clientSecret, which may have expired"

@@ -4,7 +4,7 @@ import { toFailure, type Failure } from "../../lib/failure.ts";
 import type { Logger } from "../../lib/logger.ts";
 import type { SlackAccount, SlackDirectory, LookupResult } from "../access/sources.ts";
 
-/** Answers with data that is at most a minute old, or says since when Slack has not answered. Never throws. */
+/** Returns data that is at most a minute old, or says since when Slack has not responded. Never throws. */
 export type FreshSlackDirectory = {
   readonly members: (userGroup: string) => Promise<LookupResult<ReadonlySet<string>>>;
   readonly account: (memberId: string) => Promise<LookupResult<SlackAccount>>;
@@ -17,7 +17,7 @@ type FreshSlackOptions = Pick<FreshReadsOptions<unknown>, "clock" | "steady"> & 
   readonly logger: Logger;
 };
 
-/** Slack allows about 20 list calls a minute, so an answer is cached for 30 s, and for 30 s more if Slack fails. */
+/** Slack allows about 20 list calls a minute, so a response is cached for 30 s, and for 30 s more if Slack fails. */
 const TIMES = { refreshMs: 30_000, maxAgeMs: 60_000, pauseMs: 5000 };
 
 export function createFreshSlackDirectory({ directory, logger, ...clocks }: FreshSlackOptions): FreshSlackDirectory {
@@ -36,7 +36,7 @@ export function createFreshSlackDirectory({ directory, logger, ...clocks }: Fres
     });
   const cachedMembers = (): FreshReads<ReadonlySet<string>> =>
     cached("user group", async (userGroup) => new Set(await directory.members(userGroup)));
-  // Replaced, not emptied, so that a read that began before the change cannot put its old answer back.
+  // Replaced, not emptied, so that a read that began before the change cannot put its old response back.
   let members = cachedMembers();
   const account = cached("account", directory.account);
   return {
@@ -78,7 +78,7 @@ type FreshReadsOptions<T> = {
 type Moment = { readonly wall: Timestamp; readonly steady: number };
 
 type Entry<T> = {
-  /** `at` is the time of the request, not of the answer: the data may be that old. */
+  /** `at` is the time of the request, not of the response: the data may be that old. */
   held?: { readonly value: T; readonly at: Moment } | undefined;
   failing?: { readonly since: Timestamp; readonly triedAt: Moment; readonly failure: Failure } | undefined;
   reading?: Promise<void> | undefined;

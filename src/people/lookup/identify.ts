@@ -6,7 +6,7 @@ import { readTokenAccounts, type TokenHolder } from "../identity/personal-tokens
 import type { FreshSlackDirectory } from "../identity/slack-cache.ts";
 import { isOnCall, readSchedules, type ReadOnCall } from "./on-call.ts";
 import type { AccessSettings } from "./settings.ts";
-import { askSlack, askSlackAboutListed } from "./slack-evidence.ts";
+import { fetchSlackEvidence, fetchSlackEvidenceForListed } from "./slack-evidence.ts";
 
 export type Sources = {
   /** The current configuration. */
@@ -31,8 +31,8 @@ export async function identify(sources: Sources, known: Person, login: Login): P
   const [kind, value] = splitAccount(login.account);
   const [found, schedules, tokenAccounts] = await Promise.all([
     kind === "slack"
-      ? askSlack(access(), value, slack)
-      : askSlackAboutListed(access(), findOwner(access(), login), slack),
+      ? fetchSlackEvidence(access(), value, slack)
+      : fetchSlackEvidenceForListed(access(), findOwner(access(), login), slack),
     readSchedules(access(), onCall),
     readTokenAccounts(access().people, sessionKey, { env }),
   ]);

@@ -9,7 +9,7 @@ import type { AccessSettings, GroupSettings } from "./settings.ts";
 /** The e-mail addresses of those who are on call, and if there are none, what may be the cause. */
 type Shift = { readonly emails: ReadonlySet<string>; readonly whyEmpty?: string };
 
-/** The answer is at most a minute old. Never rejects. */
+/** The result is at most a minute old. Never rejects. */
 export type ReadOnCall = (schedule: OnCallSchedule) => Promise<LookupResult<Shift>>;
 
 type OnCallOptions = {
@@ -19,7 +19,7 @@ type OnCallOptions = {
   readonly logger: Logger;
 };
 
-/** Makes no request, and loads no HTTP client, until a schedule is asked for. */
+/** Makes no request, and loads no HTTP client, until a schedule is needed. */
 export function createOnCall({ env, clock, steady, logger }: OnCallOptions): ReadOnCall {
   const empty = new Set<string>();
   const read = createFreshReads({

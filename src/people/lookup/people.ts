@@ -27,7 +27,7 @@ type Wanted = { readonly role: Role } | { readonly group: string };
 
 /**
  * Maps an identity in Slack, a terminal or an ID token to one person, with their current role and groups. It uses the
- * current configuration, and answers from Slack that are at most a minute old.
+ * current configuration, and responses from Slack that are at most a minute old.
  */
 export type People = {
   /** Never rejects: a user group that cannot be read grants nothing. */

@@ -15,13 +15,13 @@ const BARRED: Readonly<Partial<Record<SlackAccountKind, string>>> = {
   stranger: "Slack says that this account belongs to another company",
 };
 
-/** Asks Slack what kind of account this is, and which of the configured user groups it is in. */
-export async function askSlack(
+/** Looks up in Slack what kind of account this is, and which of the configured user groups it is in. */
+export async function fetchSlackEvidence(
   roster: Roster,
   memberId: string,
   slack: FreshSlackDirectory | undefined,
 ): Promise<SlackEvidence> {
-  // Without user groups Slack is not asked, so the app needs no scopes for it.
+  // Without user groups Slack is not queried, so the app needs no scopes for it.
   if (slack === undefined || userGroupsOf(roster).length === 0) return {};
   const [account, members] = await Promise.all([slack.account(memberId), readMembers(roster, slack)]);
   if (!account.ok) return { inSlackGroup: () => account };
@@ -36,14 +36,14 @@ export async function askSlack(
  * For a listed person at a terminal or with an ID token: the user groups of their Slack account count there too. A
  * barred Slack account grants nothing, but takes no other role away.
  */
-export async function askSlackAboutListed(
+export async function fetchSlackEvidenceForListed(
   roster: Roster,
   listed: ListedPerson | undefined,
   slack: FreshSlackDirectory | undefined,
 ): Promise<SlackEvidence> {
   const memberId = listed?.slack;
   if (memberId === undefined || memberId === NOBODY || userGroupsOf(roster).length === 0) return {};
-  const { barred, ...found } = await askSlack(roster, memberId, slack);
+  const { barred, ...found } = await fetchSlackEvidence(roster, memberId, slack);
   return barred === undefined ? found : { notes: [barred] };
 }
 

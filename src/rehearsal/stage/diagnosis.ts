@@ -15,7 +15,7 @@ export function stagedDiagnosis(
   { runs = [] }: ClusterSetting,
   testStart: Timestamp,
 ): ActionServices {
-  const { ask } = stagedKeyServices(cluster.kmsKey, testStart);
+  const { request } = stagedKeyServices(cluster.kmsKey, testStart);
   const read = createRecordedRuns();
   const earlier = runs.map(({ runbook, age, outcome, called = [], by }, index): RecordedRun => {
     const at = testStart - age;
@@ -31,7 +31,7 @@ export function stagedDiagnosis(
   });
   const diagnosis = withSources(createDiagnosis(), () => ({
     backups: () => [],
-    keys: async (deadline) => await ask(name, deadline),
+    keys: async (deadline) => await request(name, deadline),
     runs: async (since) => [...(await read(store.runs, name, since)), ...earlier],
   }));
   return diagnosisServices(diagnosis, time.clock);

@@ -164,7 +164,7 @@ async function changeNode(world: World, { what, name, extra }: NodeChange): Prom
   }
 }
 
-/** Vault answers these without writing to an audit device. */
+/** Vault serves these without writing to an audit device. */
 const NOT_AUDITED = ["sys/health", "sys/seal-status", "sys/leader", "sys/init"];
 
 /** Within the timeout of a check's read, and beyond it. */
@@ -180,8 +180,8 @@ type AuditedRequest = { readonly node: string; readonly path: string };
 /** The condition of the leader's audit devices. */
 type StagedAudit = {
   readonly set: (condition: Condition) => void;
-  /** Applies the condition to a request. `answer` gives the reply that working devices would allow. */
-  readonly around: (state: ClusterState, asked: AuditedRequest, answer: () => Reply) => Reply;
+  /** Applies the condition to a request. `respond` returns the reply that working devices would allow. */
+  readonly around: (state: ClusterState, request: AuditedRequest, respond: () => Reply) => Reply;
 };
 
 export function createStagedAudit(): StagedAudit {
@@ -193,22 +193,22 @@ export function createStagedAudit(): StagedAudit {
       if (next !== "blocks" && next !== "one blocks") works.resolve();
       else works = Promise.withResolvers();
     },
-    around: (state, asked, answer) => {
-      if (condition === "works" || !isAudited(state, asked)) return answer();
-      if (condition === "one blocks" && state.settings.product === "vault") return besideBlocked(state, answer);
+    around: (state, request, respond) => {
+      if (condition === "works" || !isAudited(state, request)) return respond();
+      if (condition === "one blocks" && state.settings.product === "vault") return besideBlocked(state, respond);
       if (condition === "blocks" || condition === "one blocks") return { kind: "frozen", thawed: works.promise };
-      if (condition === "slow" || condition === "very slow") return slowed(answer(), SLOW_MS[condition]);
+      if (condition === "slow" || condition === "very slow") return slowed(respond(), SLOW_MS[condition]);
       state.system.auditFailures += 1;
-      return { kind: "answer", answer: errors(500, "internal error"), fault: undefined };
+      return { kind: "answer", response: errors(500, "internal error"), fault: undefined };
     },
   };
 }
 
-function besideBlocked({ system }: ClusterState, answer: () => Reply): Reply {
-  if (!system.auditDevices.includes(BLOCKED)) return answer();
+function besideBlocked({ system }: ClusterState, respond: () => Reply): Reply {
+  if (!system.auditDevices.includes(BLOCKED)) return respond();
   for (const path of system.auditDevices)
     system.auditWrites.set(path, (system.auditWrites.get(path) ?? 0) + Number(path !== BLOCKED));
-  return slowed(answer(), BESIDE_BLOCKED_MS);
+  return slowed(respond(), BESIDE_BLOCKED_MS);
 }
 
 function slowed(reply: Reply, takesMs: number): Reply {

@@ -5,7 +5,7 @@ import { wait, type Timers, type Timestamp } from "../../lib/clock.ts";
 import { Secret } from "../../lib/secret.ts";
 import { CutOff } from "../../lib/wire/send.ts";
 import type { Fault, SimulatedRequest } from "../../sandbox/vault/node-server.ts";
-import type { SimulatedAnswer } from "../../sandbox/vault/route.ts";
+import type { SimulatedResponse } from "../../sandbox/vault/route.ts";
 import type { CallOptions, VaultTransport } from "../../vault/call.ts";
 import type { NodeAddress } from "../../vault/live-nodes.ts";
 import { createVaultTransport } from "../../vault/transport.ts";
@@ -15,11 +15,11 @@ import { HANDSHAKE_ERRORS, stagedCertificate } from "./certificates.ts";
 /** The tokens of a test: no secrets, because they open nothing. */
 export const TOKENS = { reading: "rehearsal-reading", actions: "rehearsal-actions" } as const;
 
-/** An answer (possibly with a fault), a refused connection, or a node that hangs. */
+/** A response (possibly with a fault), a refused connection, or a node that hangs. */
 export type Reply =
   | {
       readonly kind: "answer";
-      readonly answer: SimulatedAnswer;
+      readonly response: SimulatedResponse;
       readonly fault: Fault | undefined;
       /** Default: 0. */
       readonly takesMs?: number;
@@ -28,14 +28,14 @@ export type Reply =
   | { readonly kind: "frozen"; readonly thawed: Promise<void> };
 
 /**
- * Shorter than the real transport's timeout. Code that asks all nodes gives the last one half a second of real time,
- * and real time hardly passes in a rehearsal.
+ * Shorter than the real transport's timeout. Code that queries all nodes gives the last one half a second of real time,
+ * and real time hardly passes in a runbook test.
  */
 const TIMEOUT_MS = 2000;
 
 /** Carries requests to simulated nodes inside the process. */
 type Wire = {
-  /** Gives undefined if the program died before the answer arrived. */
+  /** Returns undefined if the process died before the response arrived. */
   readonly carry: (node: string, request: SimulatedRequest) => Promise<Reply | undefined>;
   readonly died: Promise<void>;
   readonly isClosed: (node: string) => boolean;
@@ -56,8 +56,8 @@ export function createInProcessTransport(node: NodeAddress, wire: Wire): VaultTr
     timeoutMs < SLOW_READ_TIMEOUT_MS ? usual : audited;
   return {
     ...usual,
-    request: async (asked) => await fitting(asked).request(asked),
-    stream: async (asked) => await fitting(asked).stream(asked),
+    request: async (vaultRequest) => await fitting(vaultRequest).request(vaultRequest),
+    stream: async (vaultRequest) => await fitting(vaultRequest).stream(vaultRequest),
     probeListener: async () =>
       wire.isClosed(node.name)
         ? { ...CONNECTED, connectMs: undefined, refused: true }
@@ -71,7 +71,7 @@ function transportOver(node: NodeAddress, wire: Wire, waitsMs: number): VaultTra
   const dispatch: Dispatcher["dispatch"] = (options, handler) => {
     void deliver(
       handler,
-      async (signal) => await answered({ ...wire, waitsMs }, node.name, toRequest(options), signal),
+      async (signal) => await fetchResponse({ ...wire, waitsMs }, node.name, toRequest(options), signal),
     );
     return true;
   };
@@ -86,13 +86,13 @@ function transportOver(node: NodeAddress, wire: Wire, waitsMs: number): VaultTra
 /** Calls the handler as undici would. */
 async function deliver(
   handler: Dispatcher.DispatchHandler,
-  answer: (signal: AbortSignal) => Promise<Answered>,
+  respond: (signal: AbortSignal) => Promise<RawResponse>,
 ): Promise<void> {
   const abort = new AbortController();
   const controller = controllerOf(abort);
   handler.onRequestStart?.(controller, undefined);
   try {
-    const { statusCode, headers, body } = await answer(abort.signal);
+    const { statusCode, headers, body } = await respond(abort.signal);
     handler.onResponseStart?.(controller, statusCode, headers);
     if (body.length > 0) handler.onResponseData?.(controller, body);
     handler.onResponseEnd?.(controller, {});
@@ -101,7 +101,7 @@ async function deliver(
   }
 }
 
-/** An answer comes in one piece, so that there is nothing to pause. */
+/** A response comes in one piece, so that there is nothing to pause. */
 function controllerOf(abort: AbortController): Dispatcher.DispatchController {
   return {
     get aborted() {
@@ -117,7 +117,7 @@ function controllerOf(abort: AbortController): Dispatcher.DispatchController {
   };
 }
 
-type Answered = {
+type RawResponse = {
   readonly statusCode: number;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Buffer;
@@ -136,12 +136,12 @@ function toRequest({ path, method, headers, body }: Dispatcher.DispatchOptions):
   };
 }
 
-async function answered(
+async function fetchResponse(
   wire: TimedWire,
   node: string,
   request: SimulatedRequest,
   signal: AbortSignal,
-): Promise<Answered> {
+): Promise<RawResponse> {
   const distrust = HANDSHAKE_ERRORS[wire.certificateOf(node)];
   if (distrust !== undefined && !wire.isClosed(node)) throw brokenBy(distrust);
   for (;;) {
@@ -156,7 +156,7 @@ async function answered(
     }
     if (reply.takesMs !== undefined) await hanging(wait(reply.takesMs, wire.timers), wire, signal);
     if (reply.fault === "drop-before" || reply.fault === "drop-after-effect") throw brokenBy("ECONNRESET");
-    const { statusCode, headers = {}, body } = reply.answer;
+    const { statusCode, headers = {}, body } = reply.response;
     return { statusCode, headers: { "content-type": "application/json", ...headers }, body: bytesOf(body) };
   }
 }

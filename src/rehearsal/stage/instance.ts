@@ -60,7 +60,7 @@ export function createInstance({ stage, rehearsed, number }: InstanceOptions): I
           timers,
           hangs: life.hangs,
           died: life.died,
-          isClosed: (at) => stage.cluster.ask(at, HEALTH).kind === "refused",
+          isClosed: (at) => stage.cluster.request(at, HEALTH).kind === "refused",
           certificateOf: stage.cluster.certificateOf,
           since: TEST_START,
           carry: async (at, request) => {
@@ -108,7 +108,7 @@ function mortalTimers({ time }: Stage, life: Life): Timers {
   };
 }
 
-/** A run begins with the product known, as on a server that saw the cluster before its faults. Checks ask the nodes. */
+/** A run begins with the product known, as on a server that saw the cluster before its faults. Checks query the nodes. */
 function knownAtStart(cluster: VaultCluster, { events }: Stage, { product = "openbao" }: ClusterSetting): VaultCluster {
   return { ...cluster, product: async (options) => (events.length === 0 ? product : await cluster.product(options)) };
 }
@@ -190,8 +190,8 @@ function mortal<T extends object>(port: T, life: Life): T {
     name,
     async (...given: readonly unknown[]) => {
       if (!life.lives()) return await life.never();
-      const answer = await (method as (...all: readonly unknown[]) => unknown)(...given);
-      return life.lives() ? answer : await life.never();
+      const result = await (method as (...all: readonly unknown[]) => unknown)(...given);
+      return life.lives() ? result : await life.never();
     },
   ]);
   return Object.fromEntries(methods) as T;

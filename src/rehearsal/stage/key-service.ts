@@ -10,7 +10,7 @@ import type { KeySetting } from "../change.ts";
 /** Reports one key, `unseal`, in the state that the test currently sets; no key while it sets none. */
 export function stagedKeyServices(current: () => KeySetting | undefined, testStart: Timestamp): KeyServices {
   return {
-    ask: async () => {
+    request: async () => {
       const setting = current();
       if (setting === undefined) return await Promise.resolve([]);
       const { provider = "aws" } = setting;

@@ -2,52 +2,61 @@ import { FailureError } from "../../lib/failure.ts";
 import type { RunEvent } from "../../runs/engine/events.ts";
 import type { ResolvedCall, Values } from "../../runs/engine/run.ts";
 import type { Call } from "../../config/sections/calls.ts";
-import { REPLY_KEYS, subjectOf, type Answer, type OwnCalls, type Reply, type Subject } from "../answer.ts";
-import { sampleLines } from "../sample-answer.ts";
+import {
+  REPLY_KEYS,
+  subjectOf,
+  type ScriptedResponse,
+  type OwnCalls,
+  type Reply,
+  type Subject,
+} from "../scripted-response.ts";
+import { sampleLines } from "../sample-response.ts";
 
-/** A step's call that the test answers. `declared` is set for one under `calls`. */
-export type Asked = Subject & { readonly with: Values; readonly declared: Call | undefined };
+/** A step's call whose response the test scripts. `declared` is set for one under `calls`. */
+export type ScriptedCall = Subject & { readonly with: Values; readonly declared: Call | undefined };
 
 export type Part = "call" | "proof" | "deliver";
 
-/** The answers of a test. It outlives a crash, like the cluster. */
+/** The scripted responses of a test. It outlives a crash, like the cluster. */
 export type Script = {
-  /** These answers go before all earlier ones. */
-  readonly add: (answers: readonly Answer[]) => void;
+  /** These responses take precedence over all earlier ones. */
+  readonly add: (responses: readonly ScriptedResponse[]) => void;
   /** Notes which call the run is at. A run makes one at a time. */
   readonly follow: (event: RunEvent) => void;
-  /** Undefined while the run is at a built-in check or action that the simulated cluster answers. */
-  readonly asked: () => Asked | undefined;
-  /** Throws `refused` if the test has no answer, and notes that in `problems`. */
-  readonly reply: (asked: Asked, part: Part) => Reply;
-  readonly isMissing: (asked: Asked) => boolean;
+  /** Undefined while the run is at a built-in check or action that the simulated cluster handles. */
+  readonly currentCall: () => ScriptedCall | undefined;
+  /** Throws `refused` if the test has no response, and records that in `problems`. */
+  readonly reply: (scripted: ScriptedCall, part: Part) => Reply;
+  readonly isMissing: (scripted: ScriptedCall) => boolean;
   /** From now on, the proof of this call with these values reads its `after`. */
-  readonly arrived: (asked: Asked) => void;
+  readonly arrived: (scripted: ScriptedCall) => void;
   readonly problems: () => readonly string[];
 };
 
 /** `since` and the times of arrival are places in one sequence. */
-type Held = { readonly answer: Answer; readonly since: number };
+type Held = { readonly answer: ScriptedResponse; readonly since: number };
 
 export function createScript(own: OwnCalls): Script {
   let held: readonly Held[] = [];
-  let asked: Asked | undefined;
+  let scripted: ScriptedCall | undefined;
   let problems: readonly string[] = [];
   let sequence = 0;
   const arrivals = new Map<string, number>();
   return {
-    add: (answers) => {
+    add: (responses) => {
       const since = ++sequence;
-      held = [...answers.map((answer) => ({ answer, since })), ...held];
+      held = [...responses.map((response) => ({ answer: response, since })), ...held];
     },
     follow: (event) => {
       const call = callOf(event);
-      if (call !== undefined) asked = askedBy(call, own);
+      if (call !== undefined) scripted = toScriptedCall(call, own);
     },
-    asked: () => asked,
+    currentCall: () => scripted,
     reply: (about, part) => {
       const arrival = arrivals.get(keyOf(about));
-      const replies = held.filter(({ answer }) => fits(answer, about)).map((each) => partOf(each, part, arrival));
+      const replies = held
+        .filter(({ answer: response }) => fits(response, about))
+        .map((each) => partOf(each, part, arrival));
       const reply = replies.find((each) => each !== undefined);
       if (reply !== undefined) return reply;
       const message = `the test has no answer for ${describePart(about, part, arrival)}`;
@@ -56,7 +65,8 @@ export function createScript(own: OwnCalls): Script {
       throw new FailureError({ reason: "refused", retryable: false, message });
     },
     isMissing: (about) =>
-      held.find(({ answer }) => answer.missing !== undefined && fits(answer, about))?.answer.missing === true,
+      held.find(({ answer: response }) => response.missing !== undefined && fits(response, about))?.answer.missing ===
+      true,
     arrived: (about) => void arrivals.set(keyOf(about), ++sequence),
     problems: () => problems,
   };
@@ -67,7 +77,7 @@ function callOf(event: RunEvent): ResolvedCall | undefined {
   return "call" in event ? event.call : undefined;
 }
 
-function askedBy({ name, with: given }: ResolvedCall, { calls }: OwnCalls): Asked | undefined {
+function toScriptedCall({ name, with: given }: ResolvedCall, { calls }: OwnCalls): ScriptedCall | undefined {
   const { name: program, target, ...rest } = given;
   if (name === "exec.run" && typeof program === "string")
     return { kind: "exec", name: program, with: rest, declared: undefined };
@@ -77,26 +87,26 @@ function askedBy({ name, with: given }: ResolvedCall, { calls }: OwnCalls): Aske
   return declared && { kind: "call", name, with: given, declared };
 }
 
-function keyOf({ kind, name, with: given }: Asked): string {
+function keyOf({ kind, name, with: given }: ScriptedCall): string {
   return JSON.stringify([kind, name, given]);
 }
 
-function fits(answer: Answer, asked: Asked): boolean {
-  const { kind, name } = subjectOf(answer);
-  const valueOf = (input: string): unknown => asked.with[input] ?? asked.declared?.inputs[input]?.default;
+function fits(response: ScriptedResponse, scripted: ScriptedCall): boolean {
+  const { kind, name } = subjectOf(response);
+  const valueOf = (input: string): unknown => scripted.with[input] ?? scripted.declared?.inputs[input]?.default;
   const isGiven = ([input, value]: [string, unknown]): boolean => String(valueOf(input)) === String(value);
-  return kind === asked.kind && name === asked.name && Object.entries(answer.with).every(isGiven);
+  return kind === scripted.kind && name === scripted.name && Object.entries(response.with).every(isGiven);
 }
 
 /** A proof with a `before` waits for a call of its own, so that a change can prepare a second attempt. */
-function partOf({ answer, since }: Held, part: Part, arrival: number | undefined): Reply | undefined {
-  if (part === "call") return REPLY_KEYS.some((key) => answer[key] !== undefined) ? answer : undefined;
-  if (part === "deliver") return answer.deliver;
-  const { before, after } = answer.proof ?? {};
+function partOf({ answer: response, since }: Held, part: Part, arrival: number | undefined): Reply | undefined {
+  if (part === "call") return REPLY_KEYS.some((key) => response[key] !== undefined) ? response : undefined;
+  if (part === "deliver") return response.deliver;
+  const { before, after } = response.proof ?? {};
   return arrival !== undefined && (before === undefined || arrival > since) ? after : before;
 }
 
-function describePart({ name, with: given }: Asked, part: Part, arrival: number | undefined): string {
+function describePart({ name, with: given }: ScriptedCall, part: Part, arrival: number | undefined): string {
   const values = Object.entries(given).map(([input, value]) => `${input}: ${JSON.stringify(value)}`);
   const call = values.length === 0 ? name : `${name} with { ${values.join(", ")} }`;
   if (part === "proof") return `the proof of ${call}, ${arrival === undefined ? "before" : "after"} the call`;

@@ -6,8 +6,8 @@ import { argvText } from "../../actions/shared/programs.ts";
 import { toCommand } from "../../app/action-services.ts";
 import { CutOff } from "../../lib/wire/send.ts";
 import { requestFailure } from "../../lib/wire/service-client.ts";
-import type { OwnCalls, Reply } from "../answer.ts";
-import { statusOf, type Asked, type Part } from "./script.ts";
+import type { OwnCalls, Reply } from "../scripted-response.ts";
+import { statusOf, type ScriptedCall, type Part } from "./script.ts";
 import type { Stage } from "./stage.ts";
 
 type Around = {
@@ -17,14 +17,14 @@ type Around = {
   readonly die: () => Promise<never>;
 };
 
-/** Programs, HTTP requests and probes that the test answers. NOTHING here starts a process or opens a connection. */
+/** Programs, HTTP requests and probes with scripted responses. NOTHING here starts a process or opens a connection. */
 export function scriptedServices(own: OwnCalls, around: Around): Pick<ActionServices, "exec" | "http" | "httpProbes"> {
   return { exec: scriptedPrograms(own, around), http: scriptedHttp(around), httpProbes: scriptedProbes(around) };
 }
 
 function scriptedPrograms({ exec }: OwnCalls, around: Around): ExecCommands {
   const { stage, pause } = around;
-  const isExecutable = async (): Promise<boolean> => !stage.script.isMissing(askedNow(stage));
+  const isExecutable = async (): Promise<boolean> => !stage.script.isMissing(currentCall(stage));
   const { names, find } = createExecCommands(exec.map(toCommand), {
     timers: stage.time.timers,
     isProgram: isExecutable,
@@ -46,8 +46,8 @@ function scriptedPrograms({ exec }: OwnCalls, around: Around): ExecCommands {
     run: async ({ timeoutMs }, argv, { signal }) =>
       await end(await change(around, "call", argvText(argv)), timeoutMs, signal),
     verify: async ({ verify }, _argv, { signal }) => {
-      const asked = askedNow(stage);
-      const reply = stage.script.reply(asked, asked.declared?.danger === "reading" ? "call" : "proof");
+      const call = currentCall(stage);
+      const reply = stage.script.reply(call, call.declared?.danger === "reading" ? "call" : "proof");
       return await end(reply, verify?.timeoutMs ?? 0, signal);
     },
   };
@@ -60,7 +60,7 @@ function scriptedHttp(around: Around): HttpCalls {
     async (request, { signal }) => {
       const reply = changes
         ? await change(around, request.part, httpText(request))
-        : stage.script.reply(askedNow(stage), request.part);
+        : stage.script.reply(currentCall(stage), request.part);
       const { body = "", fails } = reply;
       if (fails === undefined)
         return { status: statusOf(reply), text: typeof body === "string" ? body : JSON.stringify(body) };
@@ -71,7 +71,7 @@ function scriptedHttp(around: Around): HttpCalls {
       throw explained(request, requestFailure(error, limits, CALL_OPTIONS, fails !== "unreachable"), changes);
     };
   const findLack = async (): Promise<string | undefined> =>
-    stage.script.isMissing(askedNow(stage)) ? "a secret file of the request is missing" : undefined;
+    stage.script.isMissing(currentCall(stage)) ? "a secret file of the request is missing" : undefined;
   return { read: sendAs(false), change: sendAs(true), findLack };
 }
 
@@ -88,7 +88,7 @@ function scriptedProbes({ stage, pause }: Around): HttpProbes {
   return {
     names: [],
     probe: async (_name, { signal }) => {
-      const reply = stage.script.reply(askedNow(stage), "call");
+      const reply = stage.script.reply(currentCall(stage), "call");
       const { fails } = reply;
       if (fails === undefined) return { reached: true, status: statusOf(reply), milliseconds: 1, failure: "" };
       const milliseconds = fails === "timeout" ? PROBE_MS : 1;
@@ -101,20 +101,20 @@ function scriptedProbes({ stage, pause }: Around): HttpProbes {
 /** Sends something that changes the world, and so is counted and can be cut by a crash. */
 async function change({ stage, die }: Around, part: Part, text: string): Promise<Reply> {
   const { script } = stage;
-  const asked = askedNow(stage);
-  const atFirst = script.reply(asked, part);
+  const call = currentCall(stage);
+  const atFirst = script.reply(call, part);
   const reply = await stage.send(() => {
     // A call that found nobody listening cannot arrive late.
-    const written = atFirst.fails === "unreachable" ? atFirst : script.reply(asked, part);
+    const written = atFirst.fails === "unreachable" ? atFirst : script.reply(call, part);
     if (written.fails === "unreachable") return { reply: written, arrived: undefined };
-    if (part === "call") script.arrived(asked);
+    if (part === "call") script.arrived(call);
     return { reply: written, arrived: { text, target: part } };
   });
   return reply ?? (await die());
 }
 
-function askedNow({ script }: Stage): Asked {
-  const asked = script.asked();
-  if (asked === undefined) throw new Error("a service was asked outside a step that uses it");
-  return asked;
+function currentCall({ script }: Stage): ScriptedCall {
+  const call = script.currentCall();
+  if (call === undefined) throw new Error("a service was asked outside a step that uses it");
+  return call;
 }

@@ -3,15 +3,15 @@ import type { Call } from "../../config/sections/calls.ts";
 import type { Json } from "../../lib/json.ts";
 import type { Capability } from "../../lib/vault-policy.ts";
 import type { SimulatedRequest } from "../../sandbox/vault/node-server.ts";
-import { ANSWERS, errors, type Route, type SimulatedAnswer } from "../../sandbox/vault/route.ts";
+import { RESPONSES, errors, type Route, type SimulatedResponse } from "../../sandbox/vault/route.ts";
 import { createTokenAccess } from "../../sandbox/vault/token-access.ts";
-import type { Reply as Written } from "../answer.ts";
+import type { Reply as Written } from "../scripted-response.ts";
 import { TOKENS, type Reply } from "./in-process-transport.ts";
-import { statusOf, type Asked, type Script } from "./script.ts";
+import { statusOf, type ScriptedCall, type Script } from "./script.ts";
 import type { StagedCluster } from "./simulated-cluster.ts";
 
 /** A request of a call of one's own. `text` is what `expect.calls` names. */
-type ScriptedRequest = { readonly text: string; readonly ask: (cluster: StagedCluster, node: string) => Reply };
+type ScriptedRequest = { readonly text: string; readonly request: (cluster: StagedCluster, node: string) => Reply };
 
 type Declared = NonNullable<Call["request"]>;
 
@@ -19,41 +19,41 @@ type Declared = NonNullable<Call["request"]>;
 const NEVER_MS = 3_600_000;
 
 /**
- * Undefined for a request that the simulated Vault answers by itself. The test's answer is given only where Vault
- * would come to it: on an unsealed node, to a token whose policy allows the path.
+ * Undefined for a request that the simulated Vault handles itself. The scripted response is used only where Vault would
+ * get that far: on an unsealed node, for a token whose policy allows the path.
  */
 export function scriptedRequest(script: Script, request: SimulatedRequest): ScriptedRequest | undefined {
-  const asked = script.asked();
-  const call = asked?.declared;
-  if (asked === undefined || call === undefined || request.token === undefined) return undefined;
+  const scripted = script.currentCall();
+  const call = scripted?.declared;
+  if (scripted === undefined || call === undefined || request.token === undefined) return undefined;
   const changes = request.token === TOKENS.actions;
   const part = changes || call.danger === "reading" ? "call" : "proof";
   const declared = part === "call" ? call.request : call.proof?.request;
   if (declared === undefined || !isRequestOf(declared, request)) return undefined;
   const needs = needsOf(declared);
   const path = declared.method === "LIST" ? request.path.replace(/\/?$/u, "/") : request.path;
-  const atFirst = replyOr(script, asked, part);
+  const atFirst = replyOr(script, scripted, part);
   return {
     text: wireText(declared, request),
-    ask: (cluster, node) => {
+    request: (cluster, node) => {
       // A request that found nobody listening cannot arrive late.
-      const written = atFirst.fails === "unreachable" ? atFirst : replyOr(script, asked, part);
+      const written = atFirst.fails === "unreachable" ? atFirst : replyOr(script, scripted, part);
       if (written.fails === "unreachable") return { kind: "refused" };
-      const answer = (): SimulatedAnswer => {
-        if (changes && !mintedAllows(asked, { path, needs })) return ANSWERS.denied;
-        if (changes) script.arrived(asked);
-        return answerOf(written);
+      const handle = (): SimulatedResponse => {
+        if (changes && !mintedAllows(scripted, { path, needs })) return RESPONSES.denied;
+        if (changes) script.arrived(scripted);
+        return toResponse(written);
       };
       const method = request.method === "POST" ? "PUT" : (request.method as Route["method"]);
-      return failing(cluster.ask(node, request, { method, path, needs, onStandby: "forwarded", answer }), written);
+      return failing(cluster.request(node, request, { method, path, needs, onStandby: "forwarded", handle }), written);
     },
   };
 }
 
-/** The script has noted a missing answer, which ends the play. */
-function replyOr(script: Script, asked: Asked, part: "call" | "proof"): Written {
+/** The script has recorded the missing response, which ends the test. */
+function replyOr(script: Script, scripted: ScriptedCall, part: "call" | "proof"): Written {
   try {
-    return script.reply(asked, part);
+    return script.reply(scripted, part);
   } catch {
     return { fails: "unreachable" };
   }
@@ -61,7 +61,7 @@ function replyOr(script: Script, asked: Asked, part: "call" | "proof"): Written 
 
 function isRequestOf({ path }: Declared, request: SimulatedRequest): boolean {
   const [wanted, got] = [path, request.path].map((each) => each.replace(/\/$/u, "").split("/"));
-  // Before its call, an action asks what its token may do.
+  // Before its call, an action checks its token's capabilities.
   if (request.path === "sys/capabilities-self" && path !== request.path) return false;
   return wanted?.length === got?.length && (wanted ?? []).every((part, at) => part.includes("{") || part === got?.[at]);
 }
@@ -81,7 +81,7 @@ function needsOf({ method, sudo }: Declared): readonly Capability[] {
 type Wanted = { readonly path: string; readonly needs: readonly Capability[] };
 
 /** The test's one token for actions may do all that the runbook does. A minted one has the policy of this call alone. */
-function mintedAllows({ declared, with: given }: Asked, { path, needs }: Wanted): boolean {
+function mintedAllows({ declared, with: given }: ScriptedCall, { path, needs }: Wanted): boolean {
   if (declared?.request === undefined) return false;
   const { policies, nameFor } = mintingFor(declared, declared.request);
   const access = createTokenAccess("nobody has it");
@@ -89,7 +89,7 @@ function mintedAllows({ declared, with: given }: Asked, { path, needs }: Wanted)
   return access.allows("minted", path, needs);
 }
 
-function answerOf(written: Written): SimulatedAnswer {
+function toResponse(written: Written): SimulatedResponse {
   const statusCode = statusOf(written);
   if (written.body !== undefined) return { statusCode, body: written.body };
   return statusCode >= 400 ? errors(statusCode) : { statusCode, body: statusCode === 204 ? undefined : {} };

@@ -1,4 +1,4 @@
-import { errors, type SimulatedAnswer } from "../../sandbox/vault/route.ts";
+import { errors, type SimulatedResponse } from "../../sandbox/vault/route.ts";
 import { createControls, type World } from "../../sandbox/vault/simulated-cluster.ts";
 import { nodeOf } from "../../sandbox/vault/state.ts";
 import type { Reply } from "./in-process-transport.ts";
@@ -9,7 +9,7 @@ export type StagedSeals = {
   readonly reseal: (name: string, type: string) => Promise<void>;
   /** Migrates the storage if the leader was started with another seal. */
   readonly settle: () => void;
-  /** What the node answers, where the simulated Vault knows only the seal of the storage. */
+  /** Adjusts the node's reply, because the simulated Vault knows only the seal of the storage. */
   readonly around: (name: string, path: string, reply: Reply) => Reply;
 };
 
@@ -20,7 +20,7 @@ export function createStagedSeals(world: World): StagedSeals {
   const configured = new Map<string, string>();
   const pending = new Set<string>();
   const sealOf = (name: string): string => configured.get(name) ?? original;
-  const answerOf = (name: string, path: string, given: SimulatedAnswer): SimulatedAnswer => {
+  const adjustResponse = (name: string, path: string, given: SimulatedResponse): SimulatedResponse => {
     if (configured.size === 0 || (path !== "sys/seal-status" && path !== "sys/health")) return given;
     const type = sealOf(name);
     const differs = !nodeOf(state, name).sealed && type !== state.settings.sealType;
@@ -45,6 +45,6 @@ export function createStagedSeals(world: World): StagedSeals {
       pending.clear();
     },
     around: (name, path, reply) =>
-      reply.kind === "answer" ? { ...reply, answer: answerOf(name, path, reply.answer) } : reply,
+      reply.kind === "answer" ? { ...reply, response: adjustResponse(name, path, reply.response) } : reply,
   };
 }

@@ -56,13 +56,13 @@ export function stagedLastGood(setting: ClusterSetting, place: SnapshotPlace, at
   };
 }
 
-/** Answers as the test says: one series without labels, or none. */
+/** Responds as the test says: one series without labels, or none. */
 export function createScriptedPrometheus(
-  answers: Exclude<ClusterSetting["prometheus"], undefined>,
+  responses: Exclude<ClusterSetting["prometheus"], undefined>,
   clock: Clock,
 ): PrometheusApi {
   const valuesOf = (query: string): readonly number[] | undefined => {
-    const values = answers.find((each) => query.includes(each.query))?.values;
+    const values = responses.find((each) => query.includes(each.query))?.values;
     if (values === "fails") throw silent();
     return values;
   };

@@ -1,6 +1,6 @@
 import type { Clock } from "../../lib/clock.ts";
 import type { PolicyRule } from "../../lib/vault-policy.ts";
-import { answerFrom, answerRequest } from "../../sandbox/vault/answer-request.ts";
+import { handleRoute, handleRequest } from "../../sandbox/vault/handle-request.ts";
 import { setNamespace } from "../../sandbox/vault/namespaces.ts";
 import { createFaults, type SimulatedRequest } from "../../sandbox/vault/node-server.ts";
 import { errors, type Route } from "../../sandbox/vault/route.ts";
@@ -28,8 +28,8 @@ export type ClusterEnd = {
 /** A simulated cluster inside this process, without sockets and on virtual time. */
 export type StagedCluster = {
   readonly nodes: readonly StagedNode[];
-  /** `route` answers in place of the simulated Vault's own. */
-  readonly ask: (node: string, request: SimulatedRequest, route?: Route) => Reply;
+  /** `route` overrides the simulated Vault's own handler. */
+  readonly request: (node: string, request: SimulatedRequest, route?: Route) => Reply;
   readonly change: (change: Change) => Promise<void>;
   /** Whether the program can connect to this address. */
   readonly connects: (address: string) => boolean;
@@ -67,7 +67,7 @@ export function createStagedCluster(setting: ClusterSetting, clock: Clock): Stag
   };
   return {
     nodes: configuredNodes(world, setting),
-    ask: (name, request, route) =>
+    request: (name, request, route) =>
       extra.isolated.has(name)
         ? { kind: "refused" }
         : extra.audit.around(world.state, { node: name, path: request.path }, () =>
@@ -166,12 +166,16 @@ function hasOtherRaftId({ unmatched = [], renamed = [] }: ClusterSetting, name: 
   return unmatched.includes(name) || renamed.includes(name);
 }
 
-type Asked = { readonly request: SimulatedRequest; readonly route: Route | undefined; readonly present: () => void };
+type NodeRequest = {
+  readonly request: SimulatedRequest;
+  readonly route: Route | undefined;
+  readonly present: () => void;
+};
 
 function reply(
   { state, access, faults, thawed, clock }: World,
   name: string,
-  { request, route, present }: Asked,
+  { request, route, present }: NodeRequest,
 ): Reply {
   const node = nodeOf(state, name);
   const held = thawed.get(name);
@@ -180,14 +184,14 @@ function reply(
   const fault = faults.take(request.path);
   present();
   if (fault === "drop-before" || fault === "500")
-    return { kind: "answer", answer: errors(500, "internal error"), fault };
+    return { kind: "answer", response: errors(500, "internal error"), fault };
   const context = { ...request, state, node, access, now: clock.now() };
-  const answer =
+  const response =
     route === undefined
-      ? answerRequest(request.method, request.path, context)
-      : answerFrom([route], request.method, request.path, context);
+      ? handleRequest(request.method, request.path, context)
+      : handleRoute([route], request.method, request.path, context);
   present();
-  return { kind: "answer", answer, fault };
+  return { kind: "answer", response, fault };
 }
 
 type SealFaults = { readonly extra: ExtraFaults; readonly setting: ClusterSetting };
@@ -199,9 +203,9 @@ function withSealFaults(
   { extra: { migrating }, setting: { sealSays } }: SealFaults,
 ): Reply {
   if (given.kind !== "answer") return given;
-  const { body } = given.answer;
+  const { body } = given.response;
   if (typeof body !== "object" || body === null || !("migration" in body && "sealed" in body)) return given;
   if (body.sealed !== true) migrating.delete(name);
   const extra = { migration: migrating.has(name), ...(sealSays === undefined ? {} : { type: sealSays }) };
-  return { ...given, answer: { ...given.answer, body: { ...body, ...extra } } };
+  return { ...given, response: { ...given.response, body: { ...body, ...extra } } };
 }

@@ -23,7 +23,7 @@ const SINCE_MS = 60_000;
 
 /** A call that arrived at a node, a service or a program, and so may have changed something. */
 export type StagedCall = {
-  /** `vault.step-down on vault-0`; a path in place of the action when no step had asked for it. A call of one's own is filled in. */
+  /** `vault.step-down on vault-0`; a path in place of the action when no step had requested it. A custom call is filled in. */
   readonly text: string;
   /** Step, action and path of a call that must not happen twice; undefined if the action may be repeated. */
   readonly once: string | undefined;
@@ -69,8 +69,8 @@ export type Stage = {
 };
 
 /**
- * Where the program is killed: right after an append, or after a call has been sent. That call then never arrives
- * (`lost`), takes effect but loses its answer (`answered`), or arrives long after the crash (`late`).
+ * Where the process is killed: right after an append, or after a call has been sent. That call then never arrives
+ * (`lost`), takes effect but loses its response (`answered`), or arrives long after the crash (`late`).
  */
 export type CrashPoint =
   | { readonly kind: "append"; readonly number: number }
@@ -172,10 +172,10 @@ class StageState implements Stage {
   carry = async (node: string, request: SimulatedRequest): Promise<Reply | undefined> => {
     this.#activity++;
     const scripted = scriptedRequest(this.script, request);
-    const ask = (): Reply => scripted?.ask(this.cluster, node) ?? this.cluster.ask(node, request);
-    if (!changes(request)) return ask();
+    const sendRequest = (): Reply => scripted?.request(this.cluster, node) ?? this.cluster.request(node, request);
+    if (!changes(request)) return sendRequest();
     return await this.send((attempt) => {
-      const reply = ask();
+      const reply = sendRequest();
       if (reply.kind !== "answer" || reply.fault === "drop-before") return { reply, arrived: undefined };
       const { method, path } = request;
       const text = scripted?.text ?? `${attempt?.plan.call.name ?? `${method} ${path}`} on ${node}`;
@@ -227,7 +227,7 @@ class StageState implements Stage {
     this.#crashed = true;
     this.#lastEvent = this.events.at(-1)?.type;
     const inCall = kind === "call" || this.#lastEvent === "StepAttempted";
-    if (inCall && (this.#isOnce(this.#attempt) || this.script.asked() !== undefined))
+    if (inCall && (this.#isOnce(this.#attempt) || this.script.currentCall() !== undefined))
       this.#diedInCallOf = this.#attempt?.step;
     return this.#crash;
   }

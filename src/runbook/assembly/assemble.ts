@@ -103,7 +103,7 @@ function place(step: Step & Marks, { source, at, conditions, marks }: Context): 
   return { source, at, conditions, inner: [], step: { ...step, ...marks, ...(when !== undefined && { when }) } };
 }
 
-/** Each step asks the condition again, so one that reads the clock could end a block halfway. */
+/** Each step evaluates the condition again, so one that reads the clock could end a block halfway. */
 function refuseClock(when: string | undefined, context: Context): void {
   const read = references(expandNames(when ?? "", context.written.names ?? {}).text);
   if (!read.some(({ path: [root] }) => root === "now" || root === CLOCK)) return;

@@ -48,7 +48,8 @@ export function describeCondition(condition: string, vocabulary: Vocabulary, hol
 export function describeValue(expression: string, vocabulary: Vocabulary): string {
   const tree = parse(expression);
   if (tree === undefined) return code(expression);
-  const isCondition = ["&&", "||", "!_", "in"].includes(tree.op) || isComparison(tree) || askedBy(tree) !== undefined;
+  const isCondition =
+    ["&&", "||", "!_", "in"].includes(tree.op) || isComparison(tree) || hasArgumentOf(tree) !== undefined;
   return isCondition ? clause(tree, true, vocabulary).text : noun(tree, vocabulary);
 }
 
@@ -77,9 +78,9 @@ function operands(node: ASTNode, op: "&&" | "||"): readonly ASTNode[] {
 
 /** "Step 4 ran" goes without saying beside a fact that only step 4 can give. */
 function isImplied(node: ASTNode, all: readonly ASTNode[], { expand }: Vocabulary): boolean {
-  const asked = askedBy(node);
-  if (asked === undefined) return false;
-  const prefix = `${expand(asked).join(".")}.`;
+  const tested = hasArgumentOf(node);
+  if (tested === undefined) return false;
+  const prefix = `${expand(tested).join(".")}.`;
   return all.some((other) => {
     const subject = other.op === "!_" ? other.args : isComparison(other) ? other.args[0] : other;
     const chain = readChain(sizedBy(subject) ?? subject);
@@ -91,10 +92,10 @@ function fact(node: ASTNode, holds: boolean, vocabulary: Vocabulary): string {
   if (isComparison(node)) return comparison(node, holds, vocabulary);
   if (node.op === "in")
     return `${noun(node.args[0], vocabulary)} is ${holds ? "" : "not "}among ${noun(node.args[1], vocabulary)}`;
-  const asked = askedBy(node);
-  if (asked !== undefined) {
-    const chain = vocabulary.expand(asked);
-    return vocabulary.ran(chain, holds) ?? `${vocabulary.value(asked)} is ${holds ? "there" : "missing"}`;
+  const tested = hasArgumentOf(node);
+  if (tested !== undefined) {
+    const chain = vocabulary.expand(tested);
+    return vocabulary.ran(chain, holds) ?? `${vocabulary.value(tested)} is ${holds ? "there" : "missing"}`;
   }
   const chain = readChain(node);
   const better = chain === undefined ? undefined : vocabulary.equals(vocabulary.expand(chain), holds, true);
@@ -155,7 +156,7 @@ function noun(node: ASTNode, vocabulary: Vocabulary): string {
 }
 
 /** The `x` of `has(x)`. */
-function askedBy(node: ASTNode): Chain | undefined {
+function hasArgumentOf(node: ASTNode): Chain | undefined {
   const argument = node.op === "call" && node.args[0] === "has" ? node.args[1][0] : undefined;
   return argument === undefined ? undefined : readChain(argument);
 }

@@ -158,8 +158,10 @@ export function explainsFailure(template: Template, condition: Expression, value
   if (typeof only !== "object" || others.length > 0) return false;
   const tree = treeOf(only);
   const tested = tree.op === "?:" ? comparisons(tree.args[0]) : [];
-  const asked = partsOf(treeOf(condition)).filter((part) => comparisons(part).every((each) => tested.includes(each)));
-  return asked.some((part) => {
+  const testedParts = partsOf(treeOf(condition)).filter((part) =>
+    comparisons(part).every((each) => tested.includes(each)),
+  );
+  return testedParts.some((part) => {
     const compiled = compileExpression(sourceOf(part), condition.scope, "bool");
     return compiled.ok && writeOrUnknown(compiled.expression, values) === "false";
   });

@@ -64,7 +64,7 @@ export function zodValueType(schema: z.core.$ZodType): ValueType {
 
 type ObjectType = { readonly object: Readonly<Record<string, ValueType>> };
 
-/** A cache: schemas never change, and every step asks for the type of its check. */
+/** A cache: schemas never change, and every step needs the type of its check. */
 const objectTypes = new WeakMap<z.ZodObject, ObjectType>();
 
 export function zodObjectType(schema: z.ZodObject): ObjectType {

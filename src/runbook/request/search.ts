@@ -57,7 +57,7 @@ function vocabularyOf(runbooks: readonly Findable[]): ReadonlySet<string> {
   return new Set(runbooks.flatMap((runbook) => namesOf(runbook).flat()));
 }
 
-/** Rejoins a word that was typed in halves. Apart, "un-seal" and "un seal" would ask for their opposite. */
+/** Rejoins a word that was typed in halves. Apart, "un-seal" and "un seal" would find their opposite. */
 export function joinHalves(words: readonly string[], runbooks: readonly Findable[]): readonly string[] {
   const vocabulary = vocabularyOf(runbooks);
   const stems = new Set([...vocabulary].map(stem));

@@ -63,7 +63,7 @@ export const causesTable: Rule = {
   },
 };
 
-/** A text that was written for the good answer must not be shown for the bad one. */
+/** A text that was written for the expected result must not be shown for the unexpected one. */
 export const showsOutcome: Rule = {
   name: "shows-outcome",
   summary: "A check with `expect` has a list of sentences under `shows` that does not say which outcome it describes.",

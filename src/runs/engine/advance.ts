@@ -269,7 +269,7 @@ function beginInclude(run: OpenRun, step: IncludeStep, { path, compiled, scope, 
   return { type: "IncludeBegun", at, step: path, inputs };
 }
 
-/** A step with a remedy first asks the diagnosis (decide-guard.ts). */
+/** A step with a remedy first consults the diagnosis (decide-guard.ts). */
 function beginManual(run: OpenRun, step: ManualStep, beginning: Beginning): RunEvent {
   const { path, compiled, scope, at, program } = beginning;
   const remedy = compiled.remedy?.(scope);

@@ -77,7 +77,7 @@ export function valuesAt(run: OpenRun, path: string, now: Timestamp): ScopeValue
   };
 }
 
-/** If no node answered when the run began, a later look at the nodes or at a snapshot tells the product. */
+/** If no node responded when the run began, a later check of the nodes or of a snapshot identifies the product. */
 export function productIn({ product }: Values, run: OpenRun, step: string): Pick<OpenRun, "product"> {
   const isNewlyKnown = (product === "vault" || product === "openbao") && (run.product ?? "unknown") === "unknown";
   const called = isNewlyKnown ? calledBy(stepOf(run, step))?.name : undefined;

@@ -6,7 +6,7 @@ import type { Team } from "../../people/access/team.ts";
 import type { Runbook } from "../../runbook/schema.ts";
 import type { LockHolder, Origin, Plan, PreconditionValue, Printed, Values } from "./run.ts";
 
-/** Everything that can be asked of a run. Commands are never stored; only the events that they lead to are. */
+/** Every command that a run accepts. Commands are never stored; only the events that they lead to are. */
 export type RunCommand = { readonly at: Timestamp } & (StartCommand | (PersonCommand & BreakGlassRule) | RunnerCommand);
 
 export type Command<T extends RunCommand["type"]> = Extract<RunCommand, { type: T }>;
@@ -43,7 +43,7 @@ type StepCommand =
   | { readonly type: "skip"; readonly reason: string }
   | { readonly type: "mark-done"; readonly reason: string };
 
-/** What a person asks of a run, in Slack or in a terminal. */
+/** A person's request to a run, in Slack or in a terminal. */
 export type PersonCommand = { readonly by: Actor } & (
   | {
       readonly type: "approve";
@@ -78,7 +78,7 @@ type BreakGlassRule = Staffed & { readonly breakGlassRole?: Role | undefined };
 /** From the configuration, and never stored. Absent in a rehearsal. */
 type Staffed = { readonly team?: Team | undefined };
 
-/** What the runner reports: the answers to effects, and what happened around the run. */
+/** The runner's reports: the results of effects, and what happened outside the run. */
 type RunnerCommand =
   | {
       readonly type: "record-check";
@@ -99,13 +99,13 @@ type RunnerCommand =
   | {
       readonly type: "record-performed";
       readonly attempt: string;
-      /** The epoch in which the call began. The answer is ignored if another instance has taken the run over since. */
+      /** The epoch in which the call began. The response is ignored if another instance has taken the run over since. */
       readonly epoch: number;
       readonly outcome: Outcome<Values>;
-      /** A good answer in words, if the action describes it. */
+      /** A description of a successful response, if the action has one. */
       readonly answered?: string | undefined;
       readonly printed?: Printed | undefined;
-      /** The action describes its answers, so people are told of a bad one even if the proof then finds the effect. */
+      /** The action describes its responses, so a failed one is shown even if the proof then finds the effect. */
       readonly showsFailure?: boolean;
       /** What became of the call's token, in a sentence. */
       readonly credential: string | undefined;

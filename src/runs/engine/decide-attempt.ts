@@ -25,17 +25,17 @@ const NOTHING_DONE: readonly FailureReason[] = [
 
 const UNVERIFIED = "nothing verifies its effect";
 
-/** Records what a call says of itself before its answer. It proves nothing. */
+/** Records the progress that a call reports before its response. It proves nothing. */
 export function recordProgress({ attempt, text, at }: Command<"record-progress">, { phase }: OpenRun): Decision {
   if (phase.name !== "attempted" || phase.attempt.id !== attempt || phase.progress === text) return nothing;
   return happened({ type: "Polled", at, step: phase.step, progress: text });
 }
 
-/** Records a call's answer. Even a success does not end the step while a probe can look for the effect. */
+/** Records a call's response. Even a success does not end the step while a probe can look for the effect. */
 export function recordPerformed(command: Command<"record-performed">, run: OpenRun, program: Program): Decision {
   const { phase } = run;
   if (phase.name !== "attempted" || phase.attempt.id !== command.attempt) return nothing;
-  // The caller lost the run during the call. Its answer is ignored; the new driver probes for the effect.
+  // The caller lost the run during the call. Its response is ignored; the new driver probes for the effect.
   if (command.epoch !== run.epoch) return nothing;
   const { outcome, at, credential } = command;
   const { step } = phase;
@@ -125,7 +125,7 @@ function provenDone(run: OpenRun, phase: Probing, { at, evidence, program }: Pro
   // An instance that cannot compile the runbook has no steps, and still records what a call did.
   const compiled = program.steps.get(definitionPath(phase.step));
   const shown = compiled?.shows && resultMessage(compiled, { ...valuesAt(run, phase.step, at), result: phase.output });
-  // Without an answer there is no result for `shows` to describe.
+  // Without a response there is no result for `shows` to describe.
   const text =
     phase.cause === "verify"
       ? shown === undefined

@@ -33,12 +33,12 @@ export function recordPreconditions(
   return nothing;
 }
 
-type Asked = { readonly call: ResolvedCall; readonly program: Program; readonly differences?: readonly string[] };
+type GateRequest = { readonly call: ResolvedCall; readonly program: Program; readonly differences?: readonly string[] };
 
 function openGate(
   command: Command<"record-preconditions">,
   run: OpenRun,
-  { call, program, differences = [] }: Asked,
+  { call, program, differences = [] }: GateRequest,
 ): readonly RunEvent[] {
   const { outcome, at, step } = command;
   if (!outcome.ok) return fail(run, { step, failure: outcome.failure, at, program });
@@ -64,7 +64,7 @@ function teamOf({ rights, team }: PreconditionReading): Team | undefined {
 function planned(
   command: Command<"record-preconditions">,
   run: OpenRun,
-  { call, program }: Asked,
+  { call, program }: GateRequest,
 ): readonly RunEvent[] {
   const { outcome, at, step } = command;
   if (!outcome.ok) return [];

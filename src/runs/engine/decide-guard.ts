@@ -34,7 +34,7 @@ export function recordGuard(command: Command<"record-check">, run: OpenRun, befo
   });
 }
 
-/** The diagnosis is asked again, as after the approval of a call. */
+/** The diagnosis is consulted again, as after the approval of a call. */
 export function confirmRemedy({ step, at, by }: Command<"answer">, before: Guard): Decision {
   const guard: Guard = { ...before, state: "checking", revision: before.revision + 1, isConfirmed: true };
   return happened(
@@ -43,7 +43,7 @@ export function confirmRemedy({ step, at, by }: Command<"answer">, before: Guard
   );
 }
 
-/** Empty if there is none. No answer is no permission, except that it does not keep a cluster sealed. */
+/** Empty if there is no objection. A failed reading is not permission, except that it does not keep a cluster sealed. */
 function objectionIn(outcome: Outcome<Values>, { remedy, state }: Guard): string {
   const objection = outcome.ok ? outcome.value["objection"] : undefined;
   if (typeof objection === "string") return objection;

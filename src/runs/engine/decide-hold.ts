@@ -20,8 +20,8 @@ export function noteAlert(command: Command<"note-alert">, run: OpenRun, program:
   const noted: RunEvent = { type: "AlertNoted", at, status };
   if (status === "firing" && phase.name === "held")
     return happened(noted, requestCall(run, { path: phase.step, call: phase.call, at, program }));
-  const asks = phase.name === "gate" || phase.name === "rechecking";
-  if (!asks || !isHeld({ ...run, alert: status, reopened: false }, phase.gate.plan.danger)) return happened(noted);
+  const isAtGate = phase.name === "gate" || phase.name === "rechecking";
+  if (!isAtGate || !isHeld({ ...run, alert: status, reopened: false }, phase.gate.plan.danger)) return happened(noted);
   const { gate, step } = phase;
   return happened(
     noted,

@@ -10,7 +10,7 @@ export type Refused = { readonly refused: string; readonly code: RefusalCode };
 
 export type Decision = { readonly events: readonly RunEvent[] } | Refused;
 
-/** For a late or repeated answer. */
+/** For a late or repeated result. */
 export const nothing: Decision = { events: [] };
 
 export function refuse(code: RefusalCode, why: string): Refused {

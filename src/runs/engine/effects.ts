@@ -36,7 +36,7 @@ export function effects(run: OpenRun): readonly Effect[] {
   return [...own, ...polls];
 }
 
-/** How often the diagnosis is asked about an open instruction. */
+/** How often the diagnosis is consulted about an open instruction. */
 const GUARD_EVERY_MS = 3000;
 
 /** The step's own effect, and beside it the guard of an open instruction, so that neither delays the other. */

@@ -126,7 +126,7 @@ export type RunEvent = { readonly at: Timestamp } & Annotated &
         readonly output: Values;
         readonly deadline: Timestamp;
         readonly why: string | undefined;
-        /** A good answer in words. Earlier versions recorded none of these three. */
+        /** A description of a successful response. Earlier versions recorded none of these three. */
         readonly answered?: string;
         readonly printed?: Printed;
         /** Nothing can show the effect, so no probe follows. */

@@ -39,7 +39,7 @@ export function finishEarly(
   ];
 }
 
-/** Asks for what is left of an included runbook's goal, and then ends that runbook early. */
+/** Requests the remaining checks of an included runbook's goal, and then ends that runbook early. */
 export function finishInclude(
   run: OpenRun,
   include: string,

@@ -323,12 +323,14 @@ function text(label: string, given: string | readonly Choice[] | undefined, cont
 }
 
 function partsOf(given: string | readonly Choice[], context: Context): FlowText["parts"] {
-  return sentencesOf(given).map(({ keyword, condition: asked, template: first, addedWarning, isCause }) => {
+  return sentencesOf(given).map(({ keyword, condition: expression, template: first, addedWarning, isCause }) => {
     const template = addedWarning === undefined ? first : `${first} ${addedWarning}`;
     const shown = preview(template, context).trim();
     if (keyword === undefined) return { text: shown, template };
     const when =
-      asked === undefined ? "otherwise" : `${keyword === "when" ? "if" : "else if"} ${condition(asked, context)}`;
+      expression === undefined
+        ? "otherwise"
+        : `${keyword === "when" ? "if" : "else if"} ${condition(expression, context)}`;
     return { when: isCause ? `${when} (a likely cause)` : when, text: shown, template };
   });
 }

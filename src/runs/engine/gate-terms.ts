@@ -14,16 +14,16 @@ export type GateTerms = GateDemand & {
   readonly votesExpireMs: number;
 };
 
-/** What a gate asks: of the danger's demand and the runbook's, whichever is stricter. */
-export function gateTerms(danger: Danger, asked: DoStep["gate"] = {}, team?: Team): GateTerms {
+/** A gate's requirements: those of the danger level or those of the runbook, whichever is stricter. */
+export function gateTerms(danger: Danger, declared: DoStep["gate"] = {}, team?: Team): GateTerms {
   const demand = gateDemand(danger);
   const terms: GateTerms = {
     ...demand,
     role: danger === "reversible" ? "responder" : "approver",
-    approvals: Math.max(demand.approvals, asked.approvals ?? 0),
-    groups: asked.groups ?? [],
-    expiresMs: Math.min(demand.expiresMs, asked.expires ?? demand.expiresMs),
-    votesExpireMs: Math.min(VOTES_EXPIRE_MS, asked.votesExpire ?? VOTES_EXPIRE_MS),
+    approvals: Math.max(demand.approvals, declared.approvals ?? 0),
+    groups: declared.groups ?? [],
+    expiresMs: Math.min(demand.expiresMs, declared.expires ?? demand.expiresMs),
+    votesExpireMs: Math.min(VOTES_EXPIRE_MS, declared.votesExpire ?? VOTES_EXPIRE_MS),
   };
   return { ...terms, notTheStarter: excludesStarter(terms, team) };
 }

@@ -16,7 +16,7 @@ export function isClosing(run: OpenRun, { id, kind }: StepRecord): boolean {
 }
 
 /**
- * Asks for the next check of the goal of the runbook that `block` includes, or else of the run's own. Undefined if none
+ * Requests the next check of the goal of the runbook that `block` includes, or else of the run's own. Undefined if none
  * is left, and that runbook may end as resolved.
  */
 export function requestGoal(run: OpenRun, goal: GoalReading, program: Program, block?: string): RunEvent | undefined {

@@ -42,7 +42,7 @@ export type Plan = {
   readonly runbookDigest: string;
   readonly preconditions: readonly PreconditionValue[];
   readonly explain: { readonly call: string; readonly cost: string; readonly proof: string };
-  /** Set if nothing can show the call's effect; says whether a good answer ends the step. */
+  /** Set if nothing can show the call's effect; says whether a successful response ends the step. */
   readonly withoutProof?: "answer-suffices" | "people-decide";
 };
 
@@ -53,7 +53,7 @@ export type Vote = { readonly by: Person; readonly at: Timestamp };
 
 export type LockHolder = { readonly runId: string; readonly since: Timestamp };
 
-/** A gate: what is asked, of how many, until when. */
+/** An approval gate: what must be approved, by how many people, and until when. */
 export type Gate = {
   readonly id: string;
   readonly step: string;
@@ -93,7 +93,7 @@ export type Attempt = {
   readonly id: string;
   readonly at: Timestamp;
   readonly holder: string;
-  /** The run's epoch at the attempt. An answer from an earlier epoch is ignored. */
+  /** The run's epoch at the attempt. A response from an earlier epoch is ignored. */
   readonly epoch: number;
   /** After this the call can no longer be sent: it has been cancelled, and its token has expired. */
   readonly deadline: Timestamp;
@@ -134,7 +134,7 @@ export type Checking = {
   readonly name: "checking";
   readonly step: string;
   readonly call: ResolvedCall;
-  /** The diagnosis is asked about the remedy of a manual step. */
+  /** The diagnosis is consulted about the remedy of a manual step. */
   readonly guard?: Guard;
   readonly goal?: GoalReading;
 };
@@ -203,9 +203,9 @@ export type Probing = {
   readonly plan: Plan;
   readonly attempt: Attempt;
   readonly cause: ProbeCause;
-  /** The call's answer; empty if there was none. */
+  /** The call's response; empty if there was none. */
   readonly output: Values;
-  /** A good answer in words, if the action describes it: "ended with code 0". */
+  /** A description of a successful response, if the action has one: "ended with code 0". */
   readonly answered?: string;
   /** Until then, "not done" and "unknown" may still become "done". */
   readonly deadline: Timestamp;
@@ -222,13 +222,13 @@ export type Unknown = {
   readonly plan: Plan;
   readonly attempt: Attempt;
   readonly evidence: string;
-  /** Set if the call had a good answer. It becomes the step's result when people mark the step as done. */
+  /** Set if the call had a successful response. It becomes the step's result when people mark the step as done. */
   readonly output?: Values;
 };
 
 export type ManualWatch = { readonly call: ResolvedCall; readonly everyMs: number };
 
-/** `verify`: the call succeeded. `interrupted`: the process died during it. `no-answer`: its answer was unclear. */
+/** `verify`: the call succeeded. `interrupted`: the process died during it. `no-answer`: its response was unclear. */
 export type ProbeCause = "verify" | "interrupted" | "no-answer";
 
 /** `unexpected` is a check that took its `otherwise`; `planned` is a step that a dry run left out. */

@@ -31,17 +31,17 @@ export async function readImpact(
     return { ...window, withoutLeader: NO_PROMETHEUS, failedRequests: NO_PROMETHEUS, charts: [] };
   const stepMs = 1000 * Math.ceil((window.to - window.from + 1) / 1000 / MOST_POINTS);
   const { signal } = new AbortController();
-  const ask = async (query: string): Promise<readonly Series[] | string> =>
+  const fetchSeries = async (query: string): Promise<readonly Series[] | string> =>
     await prometheus
       .queryRange(query, { ...window, stepMs, signal })
       .catch((error: unknown) => toFailure(error).message);
   const of = `{vault_cluster=${JSON.stringify(cluster)}}`;
   const [active, codes, ...others] = await Promise.all([
-    ask(`max(sealwatch_cluster_active_nodes${of})`),
-    ask(`max by (vault_node, code, type) (vault_core_response_status_code${of})`),
-    ask(`max(sealwatch_cluster_unsealed_nodes${of})`),
-    ask(`min(sealwatch_raft_margin${of})`),
-    ask(`max(rate(sealwatch_request_seconds_total${of}[1m]) / (rate(sealwatch_requests_total${of}[1m]) > 0))`),
+    fetchSeries(`max(sealwatch_cluster_active_nodes${of})`),
+    fetchSeries(`max by (vault_node, code, type) (vault_core_response_status_code${of})`),
+    fetchSeries(`max(sealwatch_cluster_unsealed_nodes${of})`),
+    fetchSeries(`min(sealwatch_raft_margin${of})`),
+    fetchSeries(`max(rate(sealwatch_request_seconds_total${of}[1m]) / (rate(sealwatch_requests_total${of}[1m]) > 0))`),
   ]);
   const charts = [active, ...others].flatMap((series, index) => {
     const [title = "", unit = ""] = CHARTS[index] ?? [];
@@ -83,8 +83,8 @@ function countRequests(codes: readonly Series[]): Impact["failedRequests"] {
 }
 
 /**
- * Not PromQL's `increase`: a node begins to count a code with its first such answer, and `increase` would lose all that
- * it counted before the next scrape. That first value counts if the node was already seen without the code.
+ * Not PromQL's `increase`: a node begins to count a code with its first such response, and `increase` would lose all
+ * that it counted before the next scrape. That first value counts if the node was already seen without the code.
  */
 function growth({ labels, points }: Series, all: readonly Series[]): number {
   const [[firstAt, first] = [0, 0]] = points;

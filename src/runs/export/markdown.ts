@@ -108,7 +108,7 @@ function programs({ steps }: Report): readonly string[] {
 
 function gateText(gate: ReportedGate): string {
   const waited = gate.waitedMs === undefined ? "it is still open" : `after ${formatDuration(gate.waitedMs)}`;
-  const asked = [
+  const requirements = [
     `${gate.approvals} approval(s)`,
     ...(gate.groups.length === 0 ? [] : [`of ${gate.groups.join(" or ")}`]),
   ].join(" ");
@@ -124,7 +124,7 @@ function gateText(gate: ReportedGate): string {
     ...gate.facts.map(({ ok, text }): readonly [string, string] => ["Held", `${ok ? "yes" : "NO"}: ${text}`]),
     ...gate.differences.map((text): readonly [string, string] => ["Changed since the plan before", text]),
     ["Plan", gate.planHash],
-    ["Asked", `${time(gate.openedAt)} UTC: ${asked}`],
+    ["Asked", `${time(gate.openedAt)} UTC: ${requirements}`],
     ...gate.votes.map(({ by, at, expired }): readonly [string, string] => [
       expired ? "Yes, expired" : "Yes",
       `${time(at)} UTC by ${by}`,

@@ -97,7 +97,7 @@ export type RunMetrics = {
   readonly families: (source: RunSource) => Promise<readonly ExposedFamily[]>;
 };
 
-/** A scrape must be answered even if the store hangs. */
+/** A scrape must be served even if the store hangs. */
 const STORE_WITHIN_MS = 2000;
 
 const RESULTS: readonly RunResult[] = ["resolved", "stopped", "failed", "aborted", "planned"];

@@ -4,7 +4,7 @@ import type { ScheduleRecord } from "../runner/scheduler.ts";
 
 export type ScheduleState = {
   readonly name: string;
-  /** Undefined until the store has answered. */
+  /** Undefined until the store has responded. */
   readonly record: ScheduleRecord | undefined;
   readonly nextAt: Timestamp | undefined;
   /** Why its runbook cannot be started with its inputs. */

@@ -54,15 +54,15 @@ function whyNotByRun(
 
 /**
  * Guards the services that need an approval: a configured program, an HTTP request, a restore drill, a change in
- * Kubernetes. `ask` is called right before one starts, and throws to prevent it. Probes are not guarded.
+ * Kubernetes. `authorize` is called right before one starts, and throws to prevent it. Probes are not guarded.
  */
-export function guardServices(services: ActionServices, ask: () => Promise<void>): ActionServices {
+export function guardServices(services: ActionServices, authorize: () => Promise<void>): ActionServices {
   const { exec, http, restoreDrills, workload } = services;
   if ([exec, http, restoreDrills, workload].every((service) => service === undefined)) return services;
   const guarded =
     <Given extends unknown[], Result>(change: (...given: Given) => Promise<Result>) =>
     async (...given: Given): Promise<Result> => {
-      await ask();
+      await authorize();
       return await change(...given);
     };
   return {

@@ -17,7 +17,7 @@ import type { Timeline } from "./timeline.ts";
 
 /** How often this instance sends its heartbeat and checks the open runs. */
 const SWEEP_EVERY_MS = 2000;
-/** The pause before retrying to record an answer. */
+/** The pause before retrying to record a result. */
 const RECORD_AGAIN_MS = 1000;
 /**
  * Timers stop while the machine is suspended and miss changes of the clock, so long waits recheck the clock this often.
@@ -56,12 +56,12 @@ type RunOnCluster = { readonly run: OpenRun; readonly cluster: VaultCluster };
 type RunningEffect = {
   readonly abort: AbortController;
   readonly isCall: boolean;
-  /** Ends a call early if its action allows that. Unlike after `abort`, its answer is still recorded. */
+  /** Ends a call early if its action allows that. Unlike after `abort`, its result is still recorded. */
   readonly interrupt: () => void;
   readonly done: Promise<void>;
 };
 
-/** `abort` means that the answer is no longer wanted, and `cutShort` that it is wanted now. */
+/** `abort` means that the result is no longer wanted, and `cutShort` that it is wanted now. */
 type Ends = { readonly abort: AbortController; readonly cutShort: AbortController };
 
 export function createDriver(deps: DriverDeps): Driver {
@@ -86,7 +86,7 @@ class DriverState {
   #sweeping: Promise<void> = Promise.resolve();
   #cancelSweep: (() => void) | undefined;
   #stopWatching: (() => void) | undefined;
-  /** A process that only answers a run (`sealwatch approve`) never starts its driver. */
+  /** A process that only sends a request to a run (`sealwatch approve`) never starts its driver. */
   #begun = false;
   #stopping = false;
 
@@ -214,7 +214,7 @@ class DriverState {
     }
   }
 
-  /** Executes an effect and records its answer. A read that is still wanted is repeated after a pause. */
+  /** Executes an effect and records its result. A read that is still wanted is repeated after a pause. */
   async #execute({ run, cluster }: RunOnCluster, effect: Effect, ends: Ends): Promise<void> {
     const command = await this.#answer({ run, cluster }, effect, ends);
     if (command === undefined) return;
@@ -233,7 +233,7 @@ class DriverState {
   }
 
   /**
-   * SAFETY: a call must NEVER start twice. If the run still wants it after its answer, it stays in the list for good.
+   * SAFETY: a call must NEVER start twice. If the run still wants it after its result, it stays in the list for good.
    */
   async #endCall(runId: string, effect: Effect): Promise<void> {
     if (await this.#isStillWanted(runId, effect)) return;
@@ -252,7 +252,7 @@ class DriverState {
     { abort, cutShort }: Ends,
   ): Promise<RunCommand | undefined> {
     const { checks, actions, clock, timers, services } = this.#deps;
-    // A timeout is an answer and is recorded.
+    // A timeout is a result and is recorded.
     const cancel = timers.after(timeLimit(effect, checks, actions), () => cutShort.abort());
     const signal = AbortSignal.any([abort.signal, cutShort.signal]);
     const progress = createCallProgress(timers, (text) => void this.#recordProgress(run.id, effect, text));
@@ -271,7 +271,7 @@ class DriverState {
     return overtaken || (this.#stopping && effect.type !== "perform") ? undefined : command;
   }
 
-  /** Progress that the store does not take is dropped: the call goes on, and its answer is what counts. */
+  /** Progress that the store does not take is dropped: the call goes on, and its result is what counts. */
   async #recordProgress(runId: string, effect: Effect, text: string): Promise<void> {
     if (effect.type !== "perform") return;
     const { timeline, clock } = this.#deps;
@@ -280,7 +280,7 @@ class DriverState {
     this.wake(runId);
   }
 
-  /** SAFETY: a call's answer must not be lost, so this retries until the store takes it or the instance stops. */
+  /** SAFETY: a call's result must not be lost, so this retries until the store takes it or the instance stops. */
   async #record(runId: string, command: RunCommand): Promise<void> {
     for (;;) {
       try {

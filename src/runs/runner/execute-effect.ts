@@ -27,7 +27,7 @@ export type EffectDeps = {
   readonly mayLeave: () => Promise<void>;
 };
 
-/** Executes an effect and returns its answer as the next command. Never throws: a failure is an answer too. */
+/** Executes an effect and returns its result as the next command. Never throws: a failure is a result too. */
 export async function executeEffect(effect: Effect, deps: EffectDeps): Promise<RunCommand> {
   const { clock } = deps.context;
   switch (effect.type) {
@@ -131,44 +131,44 @@ async function perform(effect: Extract<Effect, { type: "perform" }>, deps: Effec
   const action = actionNamed(deps, call.name);
   const { minting } = action;
   const scope = minting && { action: minting.nameFor(call.with), isSingleUse: minting.isSingleUse };
-  const asked = { action: call.name, run: run.id, step: effect.step, ttlMs: effect.withinMs, ...scope };
+  const credentialRequest = { action: call.name, run: run.id, step: effect.step, ttlMs: effect.withinMs, ...scope };
   const session = await outcomeOf(async () => {
     // Check before a token is minted, and also for actions that change something other than Vault.
     await mayLeave();
     if (action.grants.length === 0) return withoutCredential(context);
-    return await context.cluster.operator.open(asked, { signal: context.signal });
+    return await context.cluster.operator.open(credentialRequest, { signal: context.signal });
   });
   // Without a credential no call was made, whatever the failure was.
   if (!session.ok)
     return { outcome: { ok: false, failure: { ...session.failure, reason: "refused" } }, credential: undefined };
   const cluster = guardCluster(session.value.cluster, mayLeave);
-  const answer = await answerOf(action, { ...context, cluster, approved: effect.plan.preconditions }, call);
-  // A failure to revoke the token must not lose the call's answer.
+  const result = await performAction(action, { ...context, cluster, approved: effect.plan.preconditions }, call);
+  // A failure to revoke the token must not lose the call's result.
   const ended = await outcomeOf(async () => await session.value.end());
-  if (!ended.ok) return { ...answer, credential: `the token of this call was not revoked: ${ended.failure.message}` };
+  if (!ended.ok) return { ...result, credential: `the token of this call was not revoked: ${ended.failure.message}` };
   const { revoked, text } = ended.value;
   return {
-    ...answer,
+    ...result,
     credential: revoked === "not-needed" ? undefined : text,
     ...(revoked === "verified" && { isRevoked: true }),
   };
 }
 
-async function answerOf(
+async function performAction(
   action: Action,
   context: ActionContext,
   call: ResolvedCall,
 ): Promise<Omit<Performed, "credential">> {
   try {
     const value = await action.perform(context, call.with);
-    const described = action.describeAnswer?.(value);
+    const described = action.describeResponse?.(value);
     return { outcome: { ok: true, value }, answered: described?.text, printed: described?.printed };
   } catch (error) {
     const printed = error instanceof ProgramFailure ? error.printed : undefined;
     return {
       outcome: { ok: false, failure: toFailure(error) },
       printed,
-      ...(action.describeAnswer && { showsFailure: true }),
+      ...(action.describeResponse && { showsFailure: true }),
     };
   }
 }
@@ -177,15 +177,15 @@ function withoutCredential({ cluster }: ActionContext): OperatorSession {
   return { cluster, end: async () => ({ text: "no token was needed", revoked: "not-needed" }) };
 }
 
-type ProbeAnswer = Omit<Command<"record-probe">, "at">;
+type ProbeCommand = Omit<Command<"record-probe">, "at">;
 
-async function probe(effect: Extract<Effect, { type: "probe" }>, deps: EffectDeps): Promise<ProbeAnswer> {
+async function probe(effect: Extract<Effect, { type: "probe" }>, deps: EffectDeps): Promise<ProbeCommand> {
   const { call, withoutProof } = effect.plan;
-  const answer = { type: "record-probe", attempt: effect.attempt.id } as const;
+  const result = { type: "record-probe", attempt: effect.attempt.id } as const;
   // Only an interruption leads here without a proof.
   if (withoutProof !== undefined)
     return {
-      ...answer,
+      ...result,
       verdict: "unknown",
       evidence: "sealwatch was interrupted before the answer came, and nothing verifies its effect",
     };
@@ -197,8 +197,8 @@ async function probe(effect: Extract<Effect, { type: "probe" }>, deps: EffectDep
         facts: effect.plan.preconditions,
       }),
   );
-  if (outcome.ok) return { ...answer, ...outcome.value };
-  return { ...answer, verdict: "unknown", evidence: outcome.failure.message };
+  if (outcome.ok) return { ...result, ...outcome.value };
+  return { ...result, verdict: "unknown", evidence: outcome.failure.message };
 }
 
 function actionNamed(deps: EffectDeps, name: string): Action {

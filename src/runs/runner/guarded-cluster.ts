@@ -2,15 +2,15 @@ import type { VaultCluster } from "../../vault/cluster.ts";
 import type { VaultNode } from "../../vault/node.ts";
 
 /**
- * Wraps a cluster so that every change, and the opening of a credential for one, calls `ask` right before it is sent.
- * `ask` throws to forbid it. Checks, preconditions and probes get an `ask` that always throws; an approved call gets
- * one that checks whether the run still wants it.
+ * Wraps a cluster so that every change, and the opening of a credential for one, calls `authorize` right before it is
+ * sent. `authorize` throws to forbid it. Checks, preconditions and probes get an `authorize` that always throws; an
+ * approved call gets one that checks whether the run still wants it.
  */
-export function guardCluster(cluster: VaultCluster, ask: () => Promise<void>): VaultCluster {
+export function guardCluster(cluster: VaultCluster, authorize: () => Promise<void>): VaultCluster {
   const guarded = new WeakMap<VaultNode, VaultNode>();
   // Nodes come and go. A node stays the same object while it exists, and so must its guarded copy.
   const wrap = (node: VaultNode): VaultNode => {
-    const known = guarded.get(node) ?? guardNode(node, ask);
+    const known = guarded.get(node) ?? guardNode(node, authorize);
     guarded.set(node, known);
     return known;
   };
@@ -24,7 +24,7 @@ export function guardCluster(cluster: VaultCluster, ask: () => Promise<void>): V
     operator: {
       ...cluster.operator,
       open: async (call, options) => {
-        await ask();
+        await authorize();
         return await cluster.operator.open(call, options);
       },
     },
@@ -35,15 +35,15 @@ export function guardCluster(cluster: VaultCluster, ask: () => Promise<void>): V
  * DO NOT SPREAD `node` HERE. Every member is listed, so that a new method of `VaultNode` does not compile until it is
  * sorted into the guarded or the unguarded ones.
  */
-function guardNode(node: VaultNode, ask: () => Promise<void>): VaultNode {
-  const afterAsking = async <T>(call: () => Promise<T>): Promise<T> => {
-    await ask();
+function guardNode(node: VaultNode, authorize: () => Promise<void>): VaultNode {
+  const ifAuthorized = async <T>(call: () => Promise<T>): Promise<T> => {
+    await authorize();
     return await call();
   };
   return {
-    change: async (change, options) => await afterAsking(async () => await node.change(change, options)),
-    seal: async (options) => await afterAsking(async () => await node.seal(options)),
-    streamRaftSnapshot: async (options) => await afterAsking(async () => await node.streamRaftSnapshot(options)),
+    change: async (change, options) => await ifAuthorized(async () => await node.change(change, options)),
+    seal: async (options) => await ifAuthorized(async () => await node.seal(options)),
+    streamRaftSnapshot: async (options) => await ifAuthorized(async () => await node.streamRaftSnapshot(options)),
 
     name: node.name,
     raftNodeId: node.raftNodeId,

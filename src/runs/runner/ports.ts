@@ -108,7 +108,7 @@ export type AlertFact = {
 
 export type MergeGroups = (known: AlertGroup | undefined, incoming: AlertGroup) => AlertGroup;
 
-/** A group is stored before the webhook is answered. */
+/** A group is stored before the webhook is acknowledged. */
 export type AlertStore = {
   /**
    * Stores what `merge` makes of the group and the stored state of its key, with no other write in between. `merge` may
@@ -208,8 +208,8 @@ export type StartRequest = {
   readonly drill?: boolean;
 };
 
-/** `why` is a sentence for the person who asked. */
-export type RunAnswer =
+/** `why` is a sentence for the person who made the request. */
+export type RunResponse =
   | { readonly ok: true; readonly runId: string }
   | { readonly ok: false; readonly why: string; readonly code: RefusalCode | "no-such-runbook" | "inputs" | "secret" };
 
@@ -218,8 +218,8 @@ export type LoadedRun = { readonly run: OpenRun | FinishedRun; readonly version:
 
 /** All that Slack, web, terminal and webhook know of runs. */
 export type RunService = {
-  readonly start: (request: StartRequest) => Promise<RunAnswer>;
-  readonly ask: (request: RunRequest) => Promise<RunAnswer>;
+  readonly start: (request: StartRequest) => Promise<RunResponse>;
+  readonly request: (request: RunRequest) => Promise<RunResponse>;
   readonly get: (runId: string) => Promise<LoadedRun | undefined>;
   readonly list: (filter: RunFilter) => Promise<readonly LoadedRun[]>;
   /** Lists runs without loading their events. */

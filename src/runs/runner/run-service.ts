@@ -15,8 +15,8 @@ import { replay } from "../engine/evolve.ts";
 import type { Values } from "../engine/run.ts";
 import { UnusableRunbookError } from "./compile-program.ts";
 import { createDriver, type Driver, type DriverDeps } from "./driver.ts";
-import type { LoadedRun, RunAnswer, RunRequest, RunService, RunStore, StartRequest } from "./ports.ts";
-import { answerOf, createTimeline, type Appended, type CompileRun, type Timeline } from "./timeline.ts";
+import type { LoadedRun, RunResponse, RunRequest, RunService, RunStore, StartRequest } from "./ports.ts";
+import { toRunResponse, createTimeline, type Appended, type CompileRun, type Timeline } from "./timeline.ts";
 
 /** `digest` covers the text and all included runbooks. */
 type Startable = {
@@ -29,7 +29,7 @@ type Startable = {
 /** For metrics. */
 export type RunObserver = {
   readonly appended: (appended: Appended) => void;
-  readonly refused: (request: "start" | RunRequest["type"], code: Extract<RunAnswer, { ok: false }>["code"]) => void;
+  readonly refused: (request: "start" | RunRequest["type"], code: Extract<RunResponse, { ok: false }>["code"]) => void;
 };
 
 type RunServiceDeps = Omit<DriverDeps, "timeline" | "mutex" | "changed"> & {
@@ -67,10 +67,10 @@ export function createRunService(deps: RunServiceDeps): RunningService {
     for (const listener of listeners) listener(runId);
   };
   const driver = createDriver({ ...deps, timeline, mutex: createKeyedMutex(), changed });
-  const dispatch = async (runId: string, command: RunCommand): Promise<RunAnswer> => {
+  const dispatch = async (runId: string, command: RunCommand): Promise<RunResponse> => {
     const dispatched = await timeline.dispatch(runId, command).catch(refuseIfUnusable);
     if (dispatched.ok && dispatched.appended > 0) driver.wake(runId);
-    return answerOf(runId, dispatched);
+    return toRunResponse(runId, dispatched);
   };
   const alertRuns = createAlertRuns({
     store: deps.store,
@@ -78,14 +78,14 @@ export function createRunService(deps: RunServiceDeps): RunningService {
   });
   return {
     start: async (request) => {
-      const answer = refuseSecrets(Object.values(request.inputs)) ?? (await start(request, deps, dispatch));
-      if (!answer.ok) observer?.refused("start", answer.code);
-      return answer;
+      const response = refuseSecrets(Object.values(request.inputs)) ?? (await start(request, deps, dispatch));
+      if (!response.ok) observer?.refused("start", response.code);
+      return response;
     },
-    ask: async (request) => {
-      const answer = refuseSecrets(textsOf(request)) ?? (await ask(request, deps, dispatch));
-      if (!answer.ok) observer?.refused(request.type, answer.code);
-      return answer;
+    request: async (request) => {
+      const response = refuseSecrets(textsOf(request)) ?? (await handleRequest(request, deps, dispatch));
+      if (!response.ok) observer?.refused(request.type, response.code);
+      return response;
     },
     get: timeline.load,
     list: async (filter) => {
@@ -112,9 +112,9 @@ export function createRunService(deps: RunServiceDeps): RunningService {
   };
 }
 
-type Dispatch = (runId: string, command: RunCommand) => Promise<RunAnswer>;
+type Dispatch = (runId: string, command: RunCommand) => Promise<RunResponse>;
 
-async function start(request: StartRequest, deps: RunServiceDeps, dispatch: Dispatch): Promise<RunAnswer> {
+async function start(request: StartRequest, deps: RunServiceDeps, dispatch: Dispatch): Promise<RunResponse> {
   const found = deps.catalog().get(request.runbook);
   if (found === undefined) return { ok: false, why: whyNone(request.runbook, deps), code: "no-such-runbook" };
   const resolved = resolveInputs(found.runbook, request.inputs, deps.clusters);
@@ -143,7 +143,7 @@ async function start(request: StartRequest, deps: RunServiceDeps, dispatch: Disp
   });
 }
 
-/** Slack waits 3 s for the answer to a form that starts a run. A cluster that has answered once is not asked again. */
+/** Slack waits 3 s for the response to a form that starts a run. A cluster that has responded once is not queried again. */
 const PRODUCT_WITHIN_MS = 1500;
 
 async function productOf(name: string, { clusters, services }: RunServiceDeps): Promise<string | undefined> {
@@ -156,7 +156,7 @@ function whyNone(id: string, { catalog, files }: RunServiceDeps): string {
 }
 
 /** What people type is stored forever, so a pasted secret is refused here, for every interface, and never echoed. */
-function refuseSecrets(texts: readonly string[]): RunAnswer | undefined {
+function refuseSecrets(texts: readonly string[]): RunResponse | undefined {
   const kind = texts.map(findSecret).find((found) => found !== undefined);
   if (kind === undefined) return undefined;
   const why = `this looks like a ${kind}: it was not stored; treat it as leaked and rotate it now`;
@@ -178,20 +178,21 @@ function textsOf(request: RunRequest): readonly string[] {
   }
 }
 
-async function ask(request: RunRequest, deps: RunServiceDeps, dispatch: Dispatch): Promise<RunAnswer> {
+async function handleRequest(request: RunRequest, deps: RunServiceDeps, dispatch: Dispatch): Promise<RunResponse> {
   // `breakGlassRole` comes last, so that a request cannot set it.
-  const answer = await dispatch(request.runId, {
+  const response = await dispatch(request.runId, {
     ...request,
     at: deps.clock.now(),
     breakGlassRole: deps.breakGlass?.(),
     team: deps.team?.(),
   });
   // Also after "not-now": an earlier request may have recorded the loss and died before releasing the lock.
-  if (request.type === "break-lock" && (answer.ok || answer.code === "not-now")) await releaseLock(request.runId, deps);
-  return answer;
+  if (request.type === "break-lock" && (response.ok || response.code === "not-now"))
+    await releaseLock(request.runId, deps);
+  return response;
 }
 
-/** Releases a lock that its run no longer claims. Does nothing if the run has asked for it again in the meantime. */
+/** Releases a lock that its run no longer claims. Does nothing if the run has requested it again in the meantime. */
 async function releaseLock(runId: string, { locks, store }: RunServiceDeps): Promise<void> {
   const held = (await locks.list()).filter((lock) => lock.runId === runId);
   const run = replay((await store.read(runId)).map(({ event }) => event));

@@ -37,9 +37,9 @@ export type ScheduleMemory = {
   readonly put: (key: string, record: ScheduleRecord) => Promise<void>;
 };
 
-/** A schedule starts runs, adds notes to them and aborts them. It can ask for nothing else. */
+/** A schedule starts runs, adds notes to them and aborts them. It can request nothing else. */
 type ScheduleRuns = Pick<RunService, "start" | "get"> & {
-  readonly ask: (request: Extract<RunRequest, { type: "note" | "abort" }>) => ReturnType<RunService["ask"]>;
+  readonly request: (request: Extract<RunRequest, { type: "note" | "abort" }>) => ReturnType<RunService["request"]>;
 };
 
 export type SchedulerDeps = {
@@ -146,11 +146,11 @@ async function start(due: Due, deps: SchedulerDeps): Promise<boolean> {
   const { name, runbook, inputs, mention } = due.schedule;
   const runs = await deps.runs();
   const origin = { surface: "schedule", mention } as const;
-  const answer = await runs.start({ runId: runIdFor(due, deps), runbook, inputs, by: actorOf(name), origin });
+  const response = await runs.start({ runId: runIdFor(due, deps), runbook, inputs, by: actorOf(name), origin });
   const facts = { schedule: name, due: formatIsoTime(due.dueAt) };
-  if (answer.ok) deps.logger.info("a schedule started a run", { ...facts, run: answer.runId });
-  else deps.logger.warn("a schedule cannot start its run; it is tried again", { ...facts, why: answer.why });
-  return answer.ok;
+  if (response.ok) deps.logger.info("a schedule started a run", { ...facts, run: response.runId });
+  else deps.logger.warn("a schedule cannot start its run; it is tried again", { ...facts, why: response.why });
+  return response.ok;
 }
 
 /** Also adds a note to the open run, at most once a day, so that its thread stays readable. */
@@ -164,7 +164,7 @@ async function skip({ schedule, record, dueAt }: Due, runId: string, deps: Sched
   const noted = `${runId} ${due.slice(0, 10)}`;
   if (noted !== record.noted) {
     const text = `The start that was due at ${due} was skipped, because this run is still open. Finish or abort it, or the next ones are skipped too.`;
-    await (await deps.runs()).ask({ type: "note", runId, by: actorOf(schedule.name), text });
+    await (await deps.runs()).request({ type: "note", runId, by: actorOf(schedule.name), text });
   }
   const skipped = { ...record.skipped, still_open: record.skipped.still_open + 1 };
   return { ...record, noted, skipped, lastSkipAt: deps.clock.now() };
@@ -206,7 +206,7 @@ export async function abortUnattended(deps: SchedulerDeps): Promise<void> {
     if (!waitsForPeople || run.attempts > 0 || run.assignee.id !== run.startedBy.id) continue;
     const reason = `nobody took charge within ${formatDuration(UNATTENDED_MS)}, and other runs need the lock of cluster ${cluster}`;
     const by = { ...run.startedBy, role: "responder", groups: [] } as const;
-    const answer = await runs.ask({ type: "abort", runId, by, reason });
-    if (answer.ok) deps.logger.warn("a schedule aborted its run", { run: runId, by: by.name, why: reason });
+    const response = await runs.request({ type: "abort", runId, by, reason });
+    if (response.ok) deps.logger.warn("a schedule aborted its run", { run: runId, by: by.name, why: reason });
   }
 }

@@ -9,7 +9,7 @@ import { initialRun, replay } from "../engine/evolve.ts";
 import type { Program } from "../engine/program.ts";
 import type { FinishedRun, OpenRun, Run } from "../engine/run.ts";
 import { viewRun } from "../engine/view.ts";
-import type { LoadedRun, RunAnswer, RunStore, RunSummary, StoredEvent } from "./ports.ts";
+import type { LoadedRun, RunResponse, RunStore, RunSummary, StoredEvent } from "./ports.ts";
 
 /** How often a command is decided again because another instance appended first. */
 const MAX_TRIES = 20;
@@ -173,6 +173,6 @@ export function summarize(run: OpenRun | FinishedRun): RunSummary {
   };
 }
 
-export function answerOf(runId: string, dispatched: Dispatched): RunAnswer {
+export function toRunResponse(runId: string, dispatched: Dispatched): RunResponse {
   return dispatched.ok ? { ok: true, runId } : dispatched;
 }

@@ -13,7 +13,7 @@ type Runs = Pick<RunService, "summaries" | "get">;
 
 /** Looks ahead, so that people hear of a lock before they have worked their way to the call. */
 export async function findBlocker(runs: Runs, run: AnyRun): Promise<Blocker | undefined> {
-  if (run.status !== "open" || !mayAskForLock(run)) return undefined;
+  if (run.status !== "open" || !mayRequestLock(run)) return undefined;
   const open = await runs.summaries({ open: true, cluster: run.cluster, limit: MOST_RUNS });
   // A run that cannot be read must not keep this one from being shown.
   const others = await Promise.all(
@@ -28,7 +28,7 @@ export async function findBlocker(runs: Runs, run: AnyRun): Promise<Blocker | un
   return { runId: holder.id, owner, says };
 }
 
-function mayAskForLock(run: OpenRun): boolean {
+function mayRequestLock(run: OpenRun): boolean {
   if (run.locked || run.cancelling !== undefined) return false;
   if (run.phase.name === "locking") return true;
   if (run.needsLock !== true) return false;

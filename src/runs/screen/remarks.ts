@@ -65,10 +65,10 @@ function foldsChecks(run: AnyRun, path: string): boolean {
 
 /** Those since the last step at which a person was asked. They belong to what is asked now, or to the end. */
 export function latestRemarks(run: AnyRun): readonly StepRecord[] {
-  const asked = run.steps.findLastIndex(
+  const lastPrompt = run.steps.findLastIndex(
     ({ kind, status, attempts }) => attempts > 0 && status !== "running" && (kind === "manual" || kind === "ask"),
   );
-  return run.steps.slice(run.dryRun ? 0 : Math.max(0, asked)).filter((step) => isRemark(run, step));
+  return run.steps.slice(run.dryRun ? 0 : Math.max(0, lastPrompt)).filter((step) => isRemark(run, step));
 }
 
 /** Such as "8 checks passed"; undefined if none has. */

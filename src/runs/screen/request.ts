@@ -94,10 +94,10 @@ export type Motion = {
 
 /** The reason is the answer or the input that is called `reason`, or else the runbook's title. */
 export function motionOf(run: AnyRun, { step, plan }: Gate): Motion {
-  const asked = run.steps.findLast(
+  const reasonStep = run.steps.findLast(
     ({ id, kind, status }) => kind === "ask" && status === "done" && /(?:^|\.)reason$/u.test(id),
   );
-  const reason = asked === undefined ? run.inputs["reason"] : run.results[asked.id]?.["answer"];
+  const reason = reasonStep === undefined ? run.inputs["reason"] : run.results[reasonStep.id]?.["answer"];
   const facts = plan.preconditions.filter((fact) => !fact.ok || isWarningFact(run, fact)).map(({ text }) => text);
   return {
     who: run.assignee.name,

@@ -5,7 +5,7 @@ import { LISTED_COLUMNS } from "./rows.ts";
 export type Pruning = {
   /**
    * The runs that ended before that time, oldest first. The newest run of each runbook, cluster and result is never
-   * among them, because runbooks ask for it: `reopen-after-seal` looks for the last emergency seal.
+   * among them, because runbooks query it: `reopen-after-seal` looks for the last emergency seal.
    */
   readonly due: (before: Timestamp, limit: number) => Promise<readonly ListedRun[]>;
   /** Deletes a finished run with its events and what is known of its Slack messages. An open run is left alone. */

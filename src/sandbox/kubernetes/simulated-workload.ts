@@ -41,9 +41,9 @@ export function simulateKubernetes(
 
 function readsOf(state: KubernetesState): Omit<Workload, "settings" | "change"> {
   const { conditions } = state;
-  const read = async <T>(permission: Permission | undefined, answer: () => T): Promise<T> => {
+  const read = async <T>(permission: Permission | undefined, respond: () => T): Promise<T> => {
     admit(state, permission);
-    return await Promise.resolve(answer());
+    return await Promise.resolve(respond());
   };
   const isStranded = (host: string): boolean => conditions.stranded.some((pod) => host === `host-of-${pod}`);
   return {

@@ -1,8 +1,8 @@
-import { ANSWERS, enveloped, errors, type Route, type RouteContext, type SimulatedAnswer } from "./route.ts";
+import { RESPONSES, enveloped, errors, type Route, type RouteContext, type SimulatedResponse } from "./route.ts";
 import type { ClusterState, NamespaceState } from "./state.ts";
 
 export const NAMESPACE_ROUTES: readonly Route[] = [
-  { method: "GET", path: "sys/namespaces/", needs: ["list"], onStandby: "read", answer: listAnswer },
+  { method: "GET", path: "sys/namespaces/", needs: ["list"], onStandby: "read", handle: handleList },
 ];
 
 /** Creates it and its parents if they are new. Each has the mounts that the root namespace begins with. */
@@ -38,7 +38,7 @@ const ROOT_ONLY =
 export function enterNamespace(
   { state, node, namespace: header }: RouteContext,
   requested: string,
-): Place | SimulatedAnswer {
+): Place | SimulatedResponse {
   const { namespaces } = state.system;
   // Vault's community edition ignores the header.
   if (node.sealed || (state.settings.product === "vault" && namespaces.size === 0))
@@ -49,16 +49,16 @@ export function enterNamespace(
   return place.namespace === "" ? place : (refusalAt(state, place) ?? place);
 }
 
-function refusalAt({ system }: ClusterState, { namespace, path }: Place): SimulatedAnswer | undefined {
+function refusalAt({ system }: ClusterState, { namespace, path }: Place): SimulatedResponse | undefined {
   const states = lineOf(namespace).map((each) => system.namespaces.get(each)?.state);
   if (states.includes("sealed")) return errors(503, "namespace is sealed");
   if (states.includes("locked")) return errors(503, "API access to this namespace has been locked by an administrator");
   return ROOT_ONLY.test(path) ? errors(400, "operation only available in root namespace") : undefined;
 }
 
-function listAnswer({ state, namespace = "" }: RouteContext): SimulatedAnswer {
+function handleList({ state, namespace = "" }: RouteContext): SimulatedResponse {
   const children = [...state.system.namespaces.keys()].filter((path) => (lineOf(path).at(-2) ?? "") === namespace);
   return children.length === 0
-    ? ANSWERS.nothing
+    ? RESPONSES.nothing
     : enveloped({ keys: children.map((path) => path.slice(namespace.length)) });
 }

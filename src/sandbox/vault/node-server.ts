@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { parseJson } from "../../lib/json.ts";
-import { errors, type SimulatedAnswer } from "./route.ts";
+import { errors, type SimulatedResponse } from "./route.ts";
 
 export type SimulatedRequest = {
   readonly method: string;
@@ -17,9 +17,9 @@ export type SimulatedRequest = {
 type NodeServerOptions = {
   readonly faults: Faults;
   readonly note: (request: SimulatedRequest) => void;
-  /** Resolves when the node may answer: after the latency, and not while it is frozen. */
+  /** Resolves when the node may respond: after the latency, and not while it is frozen. */
   readonly held: () => Promise<void>;
-  readonly answer: (request: SimulatedRequest) => SimulatedAnswer;
+  readonly handle: (request: SimulatedRequest) => SimulatedResponse;
 };
 
 /** The HTTP server of one simulated node. It keeps its loopback port across restarts. */
@@ -65,11 +65,11 @@ async function serve(incoming: IncomingMessage, response: ServerResponse, option
   await options.held();
   const fault = options.faults.take(request.path);
   if (fault === "drop-before") response.destroy();
-  else if (fault === "500") sendAnswer(response, errors(500, "internal error"));
+  else if (fault === "500") sendResponse(response, errors(500, "internal error"));
   else {
-    const answer = options.answer(request);
+    const simulated = options.handle(request);
     if (fault === "drop-after-effect") response.destroy();
-    else sendAnswer(response, answer);
+    else sendResponse(response, simulated);
   }
 }
 
@@ -94,7 +94,7 @@ function parseBody(text: string): Readonly<Record<string, unknown>> {
   return body !== null && typeof body === "object" ? (body as Record<string, unknown>) : {};
 }
 
-function sendAnswer(response: ServerResponse, { statusCode, body, headers }: SimulatedAnswer): void {
+function sendResponse(response: ServerResponse, { statusCode, body, headers }: SimulatedResponse): void {
   response.writeHead(statusCode, { "cache-control": "no-store", "content-type": "application/json", ...headers });
   response.end(contentOf(body));
 }

@@ -17,12 +17,12 @@ export type Route = {
   /** The capabilities that the token must have; undefined if no token is needed. */
   readonly needs?: readonly Capability[];
   /**
-   * Which node answers on a standby. `local`: the standby. `forwarded`: the active node. `read`: OpenBao's standby from
-   * its own copy, while Vault's forwards. `redirected-by-vault`: OpenBao's standby, while Vault's redirects. Undefined:
-   * every node answers for itself, even when sealed.
+   * Which node handles a request to a standby. `local`: the standby. `forwarded`: the active node. `read`: OpenBao's
+   * standby from its own copy, while Vault's forwards. `redirected-by-vault`: OpenBao's standby, while Vault's
+   * redirects. Undefined: every node handles it itself, even when sealed.
    */
   readonly onStandby?: "local" | "read" | "forwarded" | "redirected-by-vault";
-  readonly answer: (context: RouteContext) => SimulatedAnswer;
+  readonly handle: (context: RouteContext) => SimulatedResponse;
 };
 
 export type RouteContext = {
@@ -41,34 +41,34 @@ export type RouteContext = {
   readonly body: Readonly<Record<string, unknown>>;
 };
 
-/** A path that only Vault has, and that needs no token. `openbao` is what OpenBao answers there. */
-export type VaultOnly = Pick<Route, "major" | "method" | "path" | "onStandby" | "answer"> & {
-  readonly openbao: SimulatedAnswer;
+/** A path that only Vault has, and that needs no token. `openbao` is OpenBao's response there. */
+export type VaultOnly = Pick<Route, "major" | "method" | "path" | "onStandby" | "handle"> & {
+  readonly openbao: SimulatedResponse;
 };
 
 export function vaultOnly({ openbao, ...route }: VaultOnly): readonly Route[] {
   const { method, path } = route;
   return [
     { ...route, product: "vault" },
-    { method, path, product: "openbao", onStandby: "local", answer: () => openbao },
+    { method, path, product: "openbao", onStandby: "local", handle: () => openbao },
   ];
 }
 
-export type SimulatedAnswer = {
+export type SimulatedResponse = {
   readonly statusCode: number;
   /** Sent as JSON, unless it is a string or a buffer. */
   readonly body?: unknown;
   readonly headers?: Readonly<Record<string, string>>;
 };
 
-export const NO_CONTENT: SimulatedAnswer = { statusCode: 204 };
+export const NO_CONTENT: SimulatedResponse = { statusCode: 204 };
 
 /** JSON without Vault's envelope. */
-export function raw(body: unknown, statusCode = 200): SimulatedAnswer {
+export function raw(body: unknown, statusCode = 200): SimulatedResponse {
   return { statusCode, body };
 }
 
-export function enveloped(data: unknown): SimulatedAnswer {
+export function enveloped(data: unknown): SimulatedResponse {
   return raw({
     request_id: randomUUID(),
     lease_id: "",
@@ -81,18 +81,18 @@ export function enveloped(data: unknown): SimulatedAnswer {
   });
 }
 
-/** Vault repeats the content of `data` at the top of some answers. */
-export function doubled(data: Record<string, unknown>): SimulatedAnswer {
-  const answer = enveloped(data);
-  return { ...answer, body: { ...data, ...(answer.body as Record<string, unknown>) } };
+/** Vault repeats the content of `data` at the top of some responses. */
+export function doubled(data: Record<string, unknown>): SimulatedResponse {
+  const response = enveloped(data);
+  return { ...response, body: { ...data, ...(response.body as Record<string, unknown>) } };
 }
 
-export function errors(statusCode: number, ...messages: readonly string[]): SimulatedAnswer {
+export function errors(statusCode: number, ...messages: readonly string[]): SimulatedResponse {
   return raw({ errors: messages }, statusCode);
 }
 
-/** Answers that several paths share, in the real servers' words. */
-export const ANSWERS = {
+/** Responses that several paths share, with the real servers' messages. */
+export const RESPONSES = {
   sealed: errors(503, "Vault is sealed"),
   badToken: errors(403, "permission denied"),
   denied: errors(403, "1 error occurred:\n\t* permission denied\n\n"),

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Clock } from "../../lib/clock.ts";
-import { answerRequest } from "./answer-request.ts";
+import { handleRequest } from "./handle-request.ts";
 import { setNamespace } from "./namespaces.ts";
 import { createFaults, createNodeServer, type Faults, type NodeServer } from "./node-server.ts";
 import { takeRootTokenStep, type RootTokenStep } from "./root-token.ts";
@@ -59,7 +59,7 @@ type Controls = {
   readonly stop: (name: string) => Promise<void>;
   /** Starts it again: sealed, unless a KMS unseals it. */
   readonly start: (name: string) => Promise<void>;
-  /** Like SIGSTOP: connections are accepted, but never answered. */
+  /** Like SIGSTOP: connections are accepted, but get no response. */
   readonly freeze: (name: string) => void;
   readonly thaw: (name: string) => void;
   /** Cuts a node off from the others, or ends that. Its API stays reachable. */
@@ -89,7 +89,7 @@ type Controls = {
 /** A request that a simulated node received, without its token and body. */
 type SimulatedCall = { readonly method: string; readonly path: string; readonly node: string };
 
-/** A running simulation: the state, the servers that answer from it, and what delays them. */
+/** A running simulation: the state, the servers that respond from it, and what delays them. */
 export type World = {
   readonly state: ClusterState;
   readonly clock: Clock;
@@ -150,13 +150,13 @@ async function openNode(world: World, node: NodeState): Promise<void> {
       if (world.latencyMs > 0) await delay(world.latencyMs, undefined, { ref: false });
       await world.thawed.get(node.name)?.promise;
     },
-    answer: (request) => {
+    handle: (request) => {
       const now = clock.now();
       settle(state, now);
       access.logins.expire(now);
-      const answer = answerRequest(request.method, request.path, { ...request, state, node, access, now });
+      const response = handleRequest(request.method, request.path, { ...request, state, node, access, now });
       settle(state, now);
-      return answer;
+      return response;
     },
   });
   world.servers.set(node.name, server);

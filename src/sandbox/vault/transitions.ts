@@ -4,7 +4,7 @@ import { isVoter, nodeOf, takesPart, type ClusterState, type NodeState } from ".
 
 /**
  * Brings a cluster up to date: records which nodes are in contact, deposes a leader that can no longer lead, and elects
- * a new one if a majority of the voters takes part. Call it before every answer, and before and after every change.
+ * a new one if a majority of the voters takes part. Call it before every response, and before and after every change.
  */
 export function settle(state: ClusterState, now: Timestamp): void {
   noteWhoIsHeard(state, now);
@@ -111,7 +111,7 @@ export function startSealed(state: ClusterState, node: NodeState): void {
   unsealWithKms(state, node);
 }
 
-/** A node that was sealed through the API does not ask its KMS. */
+/** A node that was sealed through the API does not call its KMS. */
 export function unsealWithKms(state: ClusterState, node: NodeState): void {
   if (!unsealsItself(state) || !state.kmsAvailable) return;
   if (node.running && node.initialized && !node.sealedByHand && !node.removed) node.sealed = false;

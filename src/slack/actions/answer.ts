@@ -67,8 +67,8 @@ export const submitAnswer: ModalHandler = async (bot, { actor, body, metadata })
   const secret = findSecret(value);
   if (secret !== undefined) return { errors: { [BLOCKS.answer]: secretRefusal(secret) } };
   const { runId, what } = metadata;
-  const answer = await bot.runs.ask({ type: "answer", runId, ...readTarget(what), by: actor, value });
-  return answer.ok ? CLOSED : { errors: { [BLOCKS.answer]: answer.why } };
+  const result = await bot.runs.request({ type: "answer", runId, ...readTarget(what), by: actor, value });
+  return result.ok ? CLOSED : { errors: { [BLOCKS.answer]: result.why } };
 };
 
 export const chooseAnswer: ButtonHandler = async (bot, click) => {
@@ -82,10 +82,10 @@ export const chooseAnswer: ButtonHandler = async (bot, click) => {
   if (requiredPhrase(run) !== undefined) return await answerStep(bot, { ...click, value });
   const chosen = answerOptions(run)[Number(index)]?.value;
   if (chosen === undefined) return "This question has no such answer.";
-  return refusalOf(await bot.runs.ask({ type: "answer", runId, ...readTarget(target), by, value: chosen }));
+  return refusalOf(await bot.runs.request({ type: "answer", runId, ...readTarget(target), by, value: chosen }));
 };
 
 export const changeLastAnswer: ButtonHandler = async (bot, { identify, value }) => {
   const { runId, what } = readValue(value);
-  return refusalOf(await bot.runs.ask({ type: "change-answer", runId, ...readTarget(what), by: await identify() }));
+  return refusalOf(await bot.runs.request({ type: "change-answer", runId, ...readTarget(what), by: await identify() }));
 };

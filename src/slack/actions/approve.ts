@@ -36,7 +36,7 @@ export const approveGate: ButtonHandler = async (bot, click) => {
   // A gate's plan never changes: a new plan gets a new gate, and so a new button.
   const seen = record === undefined ? {} : { planHash: record.gate.planHash };
   const by = await click.identify();
-  return refusalOf(await bot.runs.ask({ type: "approve", runId, gateId, by, ...seen }));
+  return refusalOf(await bot.runs.request({ type: "approve", runId, gateId, by, ...seen }));
 };
 
 /** Approves a gate that needs a phrase: opens a form in which the approver types the cluster's name. */
@@ -80,6 +80,6 @@ export const submitConfirmGate: ModalHandler = async (bot, { actor, body, metada
   const phrase = inputValue(body, BLOCKS.phrase) ?? "";
   const { runId, what: gateId } = metadata;
   const planHash = readPlan(metadata);
-  const answer = await bot.runs.ask({ type: "approve", runId, gateId, by: actor, phrase, planHash });
-  return answer.ok ? CLOSED : { errors: { [BLOCKS.phrase]: answer.why } };
+  const result = await bot.runs.request({ type: "approve", runId, gateId, by: actor, phrase, planHash });
+  return result.ok ? CLOSED : { errors: { [BLOCKS.phrase]: result.why } };
 };

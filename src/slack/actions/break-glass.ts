@@ -45,7 +45,7 @@ export const submitBreakGlass: ModalHandler = async (bot, { actor, body, metadat
   const reason = inputValue(body, BLOCKS.reason);
   const phrase = inputValue(body, BLOCKS.phrase) ?? "";
   if (reason === undefined) return { errors: { [BLOCKS.reason]: "Give a reason: others will ask." } };
-  const answer = await bot.runs.ask({
+  const result = await bot.runs.request({
     type: "approve",
     runId: metadata.runId,
     gateId: metadata.what,
@@ -54,6 +54,6 @@ export const submitBreakGlass: ModalHandler = async (bot, { actor, body, metadat
     planHash: readPlan(metadata),
     breakGlass: { reason },
   });
-  if (answer.ok) return CLOSED;
-  return { errors: { [answer.code === "phrase" ? BLOCKS.phrase : BLOCKS.reason]: answer.why } };
+  if (result.ok) return CLOSED;
+  return { errors: { [result.code === "phrase" ? BLOCKS.phrase : BLOCKS.reason]: result.why } };
 };

@@ -2,7 +2,7 @@ import type { Actor, Role } from "../../people/access/person.ts";
 import type { StepTarget } from "../../runs/engine/commands.ts";
 import type { Gate, OpenRun } from "../../runs/engine/run.ts";
 import { viewRun, type RunChoice } from "../../runs/engine/view.ts";
-import type { RunAnswer } from "../../runs/runner/ports.ts";
+import type { RunResponse } from "../../runs/runner/ports.ts";
 import type { Bot } from "../bot.ts";
 import { gateClosed } from "../draw/gate.ts";
 import { escape } from "../draw/mrkdwn.ts";
@@ -23,16 +23,16 @@ export type Click = {
   readonly value: string;
   readonly form?: OpenForm;
   readonly triggerId: string;
-  /** Where to answer the person. */
+  /** Where to reply to the person. */
   readonly place: Place;
 };
 
-/** Returns a message (mrkdwn) for that person only, or undefined if the visible change is answer enough. */
+/** Returns a message (mrkdwn) for that person only, or undefined if the visible change is enough feedback. */
 export type ButtonHandler = (bot: Bot, click: Click) => Promise<string | undefined>;
 
 /** The reason (mrkdwn) if the run service refused, otherwise undefined. */
-export function refusalOf(answer: RunAnswer): string | undefined {
-  return answer.ok ? undefined : escape(answer.why);
+export function refusalOf(result: RunResponse): string | undefined {
+  return result.ok ? undefined : escape(result.why);
 }
 
 export type FoundGate = { readonly run: OpenRun; readonly gate: Gate };

@@ -198,7 +198,7 @@ type Submission = {
 /** The form closes, optionally with a message for the person, or it stays open with errors by block id. */
 export type Outcome = { readonly say?: string } | { readonly errors: Readonly<Record<string, string>> };
 
-/** Closes the form without a message: the visible change is the answer. */
+/** Closes the form without a message: the visible change is enough feedback. */
 export const CLOSED: Outcome = {};
 
 type ReasonQuestion = {
@@ -238,7 +238,7 @@ export function submitReason(request: (submission: Submission, reason: string) =
   return async (bot, submission) => {
     const reason = inputValue(submission.body, BLOCKS.reason);
     if (reason === undefined) return { errors: { [BLOCKS.reason]: "Give a reason: others will ask." } };
-    const answer = await bot.runs.ask(request(submission, reason));
-    return answer.ok ? CLOSED : { errors: { [BLOCKS.reason]: answer.why } };
+    const result = await bot.runs.request(request(submission, reason));
+    return result.ok ? CLOSED : { errors: { [BLOCKS.reason]: result.why } };
   };
 }

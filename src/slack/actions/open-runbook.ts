@@ -108,23 +108,25 @@ export function offeredRunbooks(
 ): Offered {
   const runbooks = catalog();
   const matched = match(group);
-  const answer = matched === undefined ? undefined : runbooks.get(matched.runbook)?.runbook;
-  if (answer === undefined && files?.isLoaded() === false)
+  const matchedRunbook = matched === undefined ? undefined : runbooks.get(matched.runbook)?.runbook;
+  if (matchedRunbook === undefined && files?.isLoaded() === false)
     return { runbook: undefined, others: [], broken: "The runbooks are not loaded yet." };
-  const broken = brokenAnswer(
+  const broken = findBrokenMatch(
     group,
-    answer?.id,
+    matchedRunbook?.id,
     (files?.broken() ?? []).filter(({ id }) => !runbooks.has(id ?? "")),
   );
-  if (matched === undefined || answer === undefined) return { runbook: undefined, others: [], broken };
+  if (matched === undefined || matchedRunbook === undefined) return { runbook: undefined, others: [], broken };
   const names = new Set(group.alerts.map(({ labels }) => labels["alertname"]));
-  const answering = new Set(matched.others);
+  const otherMatches = new Set(matched.others);
   const others = [...runbooks.values()]
     .map(({ runbook }) => runbook)
-    .filter(({ id, alerts }) => id !== answer.id && (answering.has(id) || alerts.some((name) => names.has(name))));
-  const asks = missingInputs(answer, settledInputs(answer, matched, clusters)).length > 0;
+    .filter(
+      ({ id, alerts }) => id !== matchedRunbook.id && (otherMatches.has(id) || alerts.some((name) => names.has(name))),
+    );
+  const needsInputs = missingInputs(matchedRunbook, settledInputs(matchedRunbook, matched, clusters)).length > 0;
   return {
-    runbook: { id: answer.id, title: answer.title, asks },
+    runbook: { id: matchedRunbook.id, title: matchedRunbook.title, needsInputs },
     others: others.map(({ id, title }) => ({ id, title })),
     broken,
   };
@@ -134,9 +136,9 @@ export function offeredRunbooks(
  * Finds the broken runbook that an alert's label names. Also one that lists the alert, or an unreadable folder (no
  * `id`), which might contain it: if no working runbook matches, or if it is the team's own and would have won.
  */
-function brokenAnswer(
+function findBrokenMatch(
   { alerts }: AlertGroup,
-  answer: string | undefined,
+  matchedId: string | undefined,
   broken: readonly BrokenRunbook[],
 ): string | undefined {
   const named = new Set(alerts.map(({ labels }) => labels["runbook"]));
@@ -144,7 +146,7 @@ function brokenAnswer(
   const found =
     broken.find(({ id }) => id !== undefined && named.has(id)) ??
     broken
-      .filter(({ layer }) => answer === undefined || layer !== undefined)
+      .filter(({ layer }) => matchedId === undefined || layer !== undefined)
       .find((each) => each.id === undefined || each.alerts.some((name) => names.has(name)));
   return found === undefined ? undefined : describeBrokenRunbook(found, () => new Map());
 }

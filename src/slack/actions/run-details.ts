@@ -5,7 +5,7 @@ import { helpOf } from "../../runs/screen/request.ts";
 import type { Bot } from "../bot.ts";
 import { describeCluster } from "../draw/cluster-status.ts";
 import { context, section } from "../draw/content.ts";
-import { describeRequirement, isAsked, planBlocks } from "../draw/gate.ts";
+import { describeRequirement, isAwaitingApproval, planBlocks } from "../draw/gate.ts";
 import { bold, code, cut, line, link, time } from "../draw/mrkdwn.ts";
 import { describeRunStatus, pageOf } from "../draw/run-status.ts";
 import { drawText } from "../draw/runbook-text.ts";
@@ -19,7 +19,7 @@ const GONE = "This run can no longer be found.";
 
 /** The whole plan of an open gate, the cluster's nodes, and the trace. */
 export const showDetails = aboutRun({ title: "Details", role: "viewer", verb: "see a run" }, async (bot, run) => {
-  const gate = run.gates.find((record) => isAsked(run, record))?.gate;
+  const gate = run.gates.find((record) => isAwaitingApproval(run, record))?.gate;
   const clusterStatus = run.status === "open" ? await bot.insight.cluster(run.cluster) : undefined;
   const page = pageOf(run, bot.externalUrl);
   return noticeModal("Details", [

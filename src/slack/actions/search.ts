@@ -20,7 +20,7 @@ const LONGEST_ID = 75;
  * Suggests runbooks, clusters or nodes while a person types in a search field (`block_suggestion`). Suggests nothing if
  * the person has no role or cannot be identified in time, or if this version does not know the field.
  */
-export async function answerSuggestion(bot: Bot, body: unknown): Promise<Suggestions> {
+export async function handleSuggestion(bot: Bot, body: unknown): Promise<Suggestions> {
   const read = SuggestBody.safeParse(body);
   if (!read.success || !(await maySee(bot, read.data.user.id))) return { options: [] };
   return { options: optionsFor(bot, read.data).slice(0, MOST_OPTIONS) };

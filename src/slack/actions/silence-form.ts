@@ -11,7 +11,7 @@ import { choicesForGroup, choicesForCommand, type Choices, type Field } from "..
 import type { ButtonHandler } from "./button.ts";
 import { optionOf } from "./fields.ts";
 import { field, metadataOf, modal, NO_METADATA, openForm, type FormMetadata } from "./form.ts";
-import type { FormAsker } from "./start-run.ts";
+import type { FormRequester } from "./start-run.ts";
 
 export const NOT_CONFIGURED =
   "sealwatch does not know where Alertmanager is, so it can neither list nor make silences. Set `alertmanager.api.urls` in its configuration and restart it; `sealwatch config check` says if that section is wrong.";
@@ -31,7 +31,7 @@ export const openSilence: ButtonHandler = async (bot, click) =>
 
 export async function openSilenceForm(
   bot: Bot,
-  { triggerId, slackId }: FormAsker,
+  { triggerId, slackId }: FormRequester,
   { place, alert = "", words = [] }: Opening,
 ): Promise<string | undefined> {
   const { silencer } = bot;

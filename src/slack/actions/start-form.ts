@@ -167,14 +167,14 @@ function checkbox(text: string, description: string, value: string): types.Plain
 }
 
 /** `value` is undefined if the field is empty. */
-export type AskedInput = { readonly blockId: string; readonly name: string; readonly value: string | undefined };
+export type FormInput = { readonly blockId: string; readonly name: string; readonly value: string | undefined };
 
 /** Reads the fields in the order of the runbook's inputs. */
 export function readStartForm(
   runbook: Pick<Runbook, "inputs">,
   body: Filled,
   clusters: readonly VaultCluster[],
-): readonly AskedInput[] {
+): readonly FormInput[] {
   const names = clusters.flatMap((cluster) => [cluster.name, ...cluster.nodes.map((node) => node.name)]);
   const blocks = Object.keys(body.view.state.values);
   return Object.entries(runbook.inputs).flatMap(([name, input]) => {
@@ -192,8 +192,8 @@ export function inputNameOf(blockId: string): string | undefined {
   return blockId.startsWith(prefix) ? blockId.slice(prefix.length).split(":")[0] : undefined;
 }
 
-export function filledIn(asked: readonly AskedInput[]): Inputs {
-  return Object.fromEntries(asked.flatMap(({ name, value }) => (value === undefined ? [] : [[name, value]])));
+export function filledIn(formInputs: readonly FormInput[]): Inputs {
+  return Object.fromEntries(formInputs.flatMap(({ name, value }) => (value === undefined ? [] : [[name, value]])));
 }
 
 /** If the form has no checkboxes, the values with which it was opened apply. */

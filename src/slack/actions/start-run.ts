@@ -4,7 +4,7 @@ import { covers, type Actor } from "../../people/access/person.ts";
 import { readInputText } from "../../runbook/input-value.ts";
 import { missingInputs } from "../../runbook/request/defaults.ts";
 import type { Runbook } from "../../runbook/schema.ts";
-import type { LoadedRun, RunAnswer, StartRequest } from "../../runs/runner/ports.ts";
+import type { LoadedRun, RunResponse, StartRequest } from "../../runs/runner/ports.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
 import type { Bot } from "../bot.ts";
 import { currentFixes } from "../current-fixes.ts";
@@ -27,7 +27,7 @@ import {
   readStartForm,
   START_TITLE,
   startRunModal,
-  type AskedInput,
+  type FormInput,
   type StartRunForm,
 } from "./start-form.ts";
 
@@ -46,12 +46,12 @@ export const pickRunbook: ButtonHandler = async (bot, { value, triggerId, slackI
 };
 
 /** No check for a duplicate delivery is needed: a trigger works only once. */
-export type FormAsker = { readonly triggerId: string; readonly slackId: string };
+export type FormRequester = { readonly triggerId: string; readonly slackId: string };
 
 /** Opens a runbook's form, or shows in the modal why the person may not. Returns a message if Slack shows nothing. */
 export async function openStartForm(
   bot: Bot,
-  { triggerId, slackId }: FormAsker,
+  { triggerId, slackId }: FormRequester,
   form: StartRunForm,
 ): Promise<string | undefined> {
   return await openForm(bot, { triggerId, title: START_TITLE }, async () => {
@@ -107,13 +107,13 @@ export const changeCluster: ButtonHandler = async (bot, { form }) => {
 
 export const submitStartRun: ModalHandler = async (bot, { actor, body, metadata }) => {
   const found = bot.catalog().get(metadata.runbook);
-  const asked = readStartForm(found?.runbook ?? { inputs: {} }, body, bot.clusters);
+  const formInputs = readStartForm(found?.runbook ?? { inputs: {} }, body, bot.clusters);
   const at = firstField(body.view.blocks);
   if (at === undefined) return { say: "This form is out of date; ask again with `/vault runbook`." };
   if (found === undefined) return wrong(at, "This runbook is gone. `/vault runbook` lists what can be started.");
   if (hasChanged(metadata, found.digest)) return wrong(at, CHANGED);
-  const inputs = { ...metadata.inputs, ...filledIn(asked) };
-  const errors = asked.flatMap((one) => fieldErrors(bot, { runbook: found.runbook, inputs }, one));
+  const inputs = { ...metadata.inputs, ...filledIn(formInputs) };
+  const errors = formInputs.flatMap((one) => fieldErrors(bot, { runbook: found.runbook, inputs }, one));
   if (errors.length > 0) return { errors: Object.fromEntries(errors) };
   const how = readHow(body, metadata);
   const outcome = await startRun(bot, {
@@ -125,7 +125,7 @@ export const submitStartRun: ModalHandler = async (bot, { actor, body, metadata 
     ...(how.drill && { drill: true }),
   });
   if ("already" in outcome) return { say: outcome.already };
-  if (!outcome.ok) return wrong(placeOfRefusal(outcome, asked, at), outcome.why);
+  if (!outcome.ok) return wrong(placeOfRefusal(outcome, formInputs, at), outcome.why);
   return {
     say: describeStartedRun(bot, { runId: outcome.runId, cluster: chosenClusters(found.runbook, inputs)[0], how }),
   };
@@ -149,19 +149,15 @@ function firstField(blocks: readonly { readonly type: string; readonly block_id?
 }
 
 /** A person who lacks the role may still start a dry run, so that error is shown at the checkboxes. */
-function placeOfRefusal(refused: RunAnswer & { ok: false }, asked: readonly AskedInput[], first: string): string {
-  return refused.code === "role" ? BLOCKS.runHow : (asked[0]?.blockId ?? first);
+function placeOfRefusal(refused: RunResponse & { ok: false }, formInputs: readonly FormInput[], first: string): string {
+  return refused.code === "role" ? BLOCKS.runHow : (formInputs[0]?.blockId ?? first);
 }
 
 type Given = { readonly runbook: Runbook; readonly inputs: Inputs };
 type FieldError = readonly [blockId: string, text: string];
 
 /** Checks one field. Whatever needs more than the inputs is checked by the run service. */
-function fieldErrors(
-  bot: Bot,
-  { runbook, inputs }: Given,
-  { blockId, name, value }: AskedInput,
-): readonly FieldError[] {
+function fieldErrors(bot: Bot, { runbook, inputs }: Given, { blockId, name, value }: FormInput): readonly FieldError[] {
   const input = runbook.inputs[name];
   if (value === undefined || input === undefined) return [];
   const secret = findSecret(value);
@@ -189,8 +185,8 @@ async function originOf(bot: Bot, alert: string): Promise<{ surface: "slack"; al
 
 type Starter = Pick<Bot, "runs" | "inTurn" | "externalUrl">;
 
-/** The run service's answer, or a message (mrkdwn) that names the run that is already open. */
-type Started = RunAnswer | { readonly already: string };
+/** The run service's result, or a message (mrkdwn) that names the run that is already open. */
+type Started = RunResponse | { readonly already: string };
 
 /**
  * Starts a run. For an alert group, starts are serialised and duplicates refused: if two people press at the same time,
@@ -205,19 +201,23 @@ export async function startRun(bot: Starter, request: StartRequest): Promise<Sta
   });
 }
 
-type Asked = Pick<StartRequest, "runbook" | "inputs">;
+type RequestedRun = Pick<StartRequest, "runbook" | "inputs">;
 
 /** A message (mrkdwn) if the same runbook is already open for this alert group and target; otherwise undefined. */
-export async function openAlready(bot: Starter, alertGroup: string, asked: Asked): Promise<string | undefined> {
+export async function openAlready(
+  bot: Starter,
+  alertGroup: string,
+  requested: RequestedRun,
+): Promise<string | undefined> {
   const open = await bot.runs.list({ open: true, limit: 200 });
-  const found = open.find(({ run }) => run.origin.alertGroup === alertGroup && isSame(run, asked))?.run;
+  const found = open.find(({ run }) => run.origin.alertGroup === alertGroup && isSame(run, requested))?.run;
   if (found === undefined) return undefined;
   const page = link(pageOf(found, bot.externalUrl), "the web UI") ?? "the web UI";
   return `This run is already open: started by ${escape(found.startedBy.name)}, see this thread or ${page}.`;
 }
 
 /** Compares only the inputs that can come from labels: those distinguish the alerts of a group. */
-function isSame(run: LoadedRun["run"], { runbook, inputs }: Asked): boolean {
+function isSame(run: LoadedRun["run"], { runbook, inputs }: RequestedRun): boolean {
   if (run.runbook.id !== runbook) return false;
   return Object.entries(run.runbook.inputs).every(([name, input]) => {
     const isFromLabel = input.label !== undefined || input.type === "cluster" || input.type === "node";

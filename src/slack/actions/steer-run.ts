@@ -8,7 +8,9 @@ import { openForm, reasonModal, submitReason } from "./form.ts";
 /** The person confirms that a manual step is done. */
 export const confirmManual: ButtonHandler = async (bot, { identify, value }) => {
   const { runId, what } = readValue(value);
-  return refusalOf(await bot.runs.ask({ type: "confirm-manual", runId, ...readTarget(what), by: await identify() }));
+  return refusalOf(
+    await bot.runs.request({ type: "confirm-manual", runId, ...readTarget(what), by: await identify() }),
+  );
 };
 
 export const retryStep: ButtonHandler = async (bot, click) => {
@@ -16,7 +18,7 @@ export const retryStep: ButtonHandler = async (bot, click) => {
   const run = (await bot.runs.get(runId))?.run;
   // Messages posted before `retryUnknown` had its own id send this one also for a call with an unknown outcome.
   if (run?.status === "open" && run.phase.name === "unknown") return await retryUnknown(bot, click);
-  return refusalOf(await bot.runs.ask({ type: "retry", runId, ...readTarget(what), by: await click.identify() }));
+  return refusalOf(await bot.runs.request({ type: "retry", runId, ...readTarget(what), by: await click.identify() }));
 };
 
 /** Retries a call whose outcome is unknown; asks for a reason first. */
@@ -68,20 +70,20 @@ export const leaveStep: ButtonHandler = async (bot, { identify, value }) => {
   if (typeof run === "string") return run;
   const reason = exitLabels(run).skip ?? "";
   return refusalOf(
-    await bot.runs.ask({ type: "skip", runId: run.id, ...readTarget(readValue(value).what), by, reason }),
+    await bot.runs.request({ type: "skip", runId: run.id, ...readTarget(readValue(value).what), by, reason }),
   );
 };
 
 /** The person declares that the run's calls are still needed although its alert is resolved. */
 export const reopenRun: ButtonHandler = async (bot, { identify, value }) => {
   const { runId, what } = readValue(value);
-  return refusalOf(await bot.runs.ask({ type: "reopen", runId, ...readTarget(what), by: await identify() }));
+  return refusalOf(await bot.runs.request({ type: "reopen", runId, ...readTarget(what), by: await identify() }));
 };
 
 export const takeOver: ButtonHandler = async (bot, { identify, value }) => {
   const { runId } = readValue(value);
   const by = await identify();
-  return refusalOf(await bot.runs.ask({ type: "assign", runId, by, to: { id: by.id, name: by.name } }));
+  return refusalOf(await bot.runs.request({ type: "assign", runId, by, to: { id: by.id, name: by.name } }));
 };
 
 export const abortRun = askReason("abort", VIEWS.abort, "Abort the run", "Why are you aborting the run?");

@@ -18,7 +18,7 @@ export const backup: Subcommand = {
   usage: "backup [cluster]",
   summary: "the newest backup in each location: age, size, verification, and the last restore drill",
   open: false,
-  answer: async ({ clusters, insight, clock, externalUrl }, { words }) => {
+  handle: async ({ clusters, insight, clock, externalUrl }, { words }) => {
     const named = clustersNamed(clusters, words);
     if ("refusal" in named) return named.refusal;
     const wanted = new Set(named.clusters.map(({ name }) => name));

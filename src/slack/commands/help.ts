@@ -32,7 +32,7 @@ export const whoami: Subcommand = {
   usage: "whoami",
   summary: "who you are here, and what you may do",
   open: true,
-  answer: async (bot, { actor }) => await Promise.resolve(whoamiContent(actor, bot.breakGlass?.() === true)),
+  handle: async (bot, { actor }) => await Promise.resolve(whoamiContent(actor, bot.breakGlass?.() === true)),
 };
 
 function whoamiContent(actor: Actor, mayBreakGlass: boolean): Content {

@@ -14,7 +14,7 @@ export const leases: Subcommand = {
   usage: "leases [cluster]",
   summary: "lease counts, leases that cannot be revoked, and the mounts with the most",
   open: false,
-  answer: async ({ clusters, insight, clock, externalUrl }, { words }) => {
+  handle: async ({ clusters, insight, clock, externalUrl }, { words }) => {
     const named = clustersNamed(clusters, words);
     if ("refusal" in named) return named.refusal;
     if (named.clusters.length === 0) return say("No cluster is configured.");

@@ -17,7 +17,7 @@ import { ACTIONS } from "../ids.ts";
 import { names, webPage } from "./subcommand.ts";
 
 /** `words` may name a cluster or node for the buttons' forms. */
-type Asked = { readonly actor: Actor; readonly words: readonly string[]; readonly how: StartHow };
+type MenuRequest = { readonly actor: Actor; readonly words: readonly string[]; readonly how: StartHow };
 
 const MOST_CURRENT = 3;
 const MOST_HITS = 8;
@@ -26,27 +26,32 @@ const MOST_ROWS = 40;
 const FEW = 5;
 
 /** What fits the current problems, then the usual runbooks, then a search field. `head` is mrkdwn. */
-export async function runbookMenu(bot: Bot, asked: Asked, head?: string): Promise<Content> {
+export async function runbookMenu(bot: Bot, request: MenuRequest, head?: string): Promise<Content> {
   const all = runbooksOf(bot);
   const usual = usualRunbooks(all);
   const shown = usual.length === 0 || all.length <= FEW ? usualFirst(all).slice(0, FEW) : usual;
-  const current = await currentRows(bot, asked);
-  return framed(bot, asked, [
+  const current = await currentRows(bot, request);
+  return framed(bot, request, [
     ...(head === undefined ? [] : [section(head)]),
     ...(current.length === 0 ? [] : [...current, { type: "divider" } as const]),
-    ...shown.map((runbook) => row(bot, asked, runbook, bold(runbook.title))),
+    ...shown.map((runbook) => row(bot, request, runbook, bold(runbook.title))),
   ]);
 }
 
-export function listAll(bot: Bot, asked: Asked): Content {
-  return framed(bot, asked, rows(bot, asked, usualFirst(runbooksOf(bot)), MOST_ROWS));
+export function listAll(bot: Bot, request: MenuRequest): Content {
+  return framed(bot, request, rows(bot, request, usualFirst(runbooksOf(bot)), MOST_ROWS));
 }
 
-export function listHits(bot: Bot, asked: Asked, hits: readonly Runbook[], searched: readonly string[]): Content {
+export function listHits(
+  bot: Bot,
+  request: MenuRequest,
+  hits: readonly Runbook[],
+  searched: readonly string[],
+): Content {
   const count = hits.length === 1 ? "1 runbook matches" : `${hits.length} runbooks match`;
-  return framed(bot, asked, [
+  return framed(bot, request, [
     section(`${count} ${code(searched.join(" "), 80)}:`),
-    ...rows(bot, asked, hits, MOST_HITS),
+    ...rows(bot, request, hits, MOST_HITS),
   ]);
 }
 
@@ -54,7 +59,7 @@ export function runbooksOf({ catalog }: Pick<Bot, "catalog">): readonly Runbook[
   return [...catalog().values()].map(({ runbook }) => runbook);
 }
 
-function framed(bot: Bot, { actor }: Asked, blocks: readonly Block[]): Content {
+function framed(bot: Bot, { actor }: MenuRequest, blocks: readonly Block[]): Content {
   const broken = brokenRunbooks(bot.files, bot.catalog);
   if (bot.catalog().size === 0) {
     const why = bot.files?.isLoaded() === false ? "The runbooks are not loaded yet." : "There are no runbooks.";
@@ -67,26 +72,26 @@ function framed(bot: Bot, { actor }: Asked, blocks: readonly Block[]): Content {
   };
 }
 
-function rows(bot: Bot, asked: Asked, runbooks: readonly Runbook[], most: number): readonly Block[] {
+function rows(bot: Bot, request: MenuRequest, runbooks: readonly Runbook[], most: number): readonly Block[] {
   const left = runbooks.length - most;
   return [
     ...runbooks.slice(0, most).map((runbook) => {
       const { replaces } = bot.catalog().get(runbook.id) ?? {};
       const origin = replaces === undefined ? "" : ` · replaces ${code(replaces, 200)}`;
-      return row(bot, asked, runbook, `*${line(runbook.title, 80)}* ${code(runbook.id, 80)}${origin}`);
+      return row(bot, request, runbook, `*${line(runbook.title, 80)}* ${code(runbook.id, 80)}${origin}`);
     }),
     ...(left > 0 ? [section(`_and ${left} more: search below, or see ${webPage(bot.externalUrl)}_`)] : []),
   ];
 }
 
 /** Only clusters, nodes and `input=value` carry over: a search word may happen to fit an input. */
-function row({ clusters }: Bot, { words, how }: Asked, runbook: Runbook, text: string): Block {
+function row({ clusters }: Bot, { words, how }: MenuRequest, runbook: Runbook, text: string): Block {
   const given = words.filter((word) => word.includes("=") || findTarget(word, clusters) !== undefined);
   return startRow(text, { id: runbook.id, inputs: readInputs(runbook, given, clusters).inputs, how });
 }
 
 /** An alert adds a row only where the diagnosis finds nothing critical, so that it cannot advise against it. */
-async function currentRows(bot: Bot, { words, how }: Asked): Promise<readonly Block[]> {
+async function currentRows(bot: Bot, { words, how }: MenuRequest): Promise<readonly Block[]> {
   const named = words.flatMap((word) => findTarget(word, bot.clusters, "cluster")?.name ?? []);
   const [{ fixes, unread }, groups] = await Promise.all([currentFixes(bot, named), bot.alerts.firing()]);
   const found = fixes.map((fix) => ({ ...fix, why: problemLine(fix.problem) }));

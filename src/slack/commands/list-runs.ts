@@ -14,7 +14,7 @@ export const runs: Subcommand = {
   usage: "runs [cluster]",
   summary: "open runs, and those that ended most recently",
   open: false,
-  answer: async ({ runs: service, clusters, externalUrl }, { words }) => {
+  handle: async ({ runs: service, clusters, externalUrl }, { words }) => {
     const named = clustersNamed(clusters, words);
     if ("refusal" in named) return named.refusal;
     const cluster = words.length === 0 ? {} : { cluster: named.clusters[0]?.name ?? "" };

@@ -2,7 +2,7 @@ import { isTypo } from "../../lib/nearest.ts";
 import { findSecret } from "../../lib/secret.ts";
 import { covers, type Actor } from "../../people/access/person.ts";
 import { needsRole } from "../actions/button.ts";
-import { openStartForm, type FormAsker } from "../actions/start-run.ts";
+import { openStartForm, type FormRequester } from "../actions/start-run.ts";
 import type { Bot } from "../bot.ts";
 import { say, section, type Content } from "../draw/content.ts";
 import { secretRefusal } from "../secrets.ts";
@@ -21,7 +21,7 @@ const help: Subcommand = {
   usage: "help",
   summary: "this list",
   open: true,
-  answer: async (_bot, { actor }) => await Promise.resolve(helpContent(SUBCOMMANDS, actor)),
+  handle: async (_bot, { actor }) => await Promise.resolve(helpContent(SUBCOMMANDS, actor)),
 };
 
 const SUBCOMMANDS: Readonly<Record<string, Subcommand>> = {
@@ -46,10 +46,14 @@ const ALIASES: Readonly<Record<string, string>> = {
 };
 
 /** `identify` may call Slack, so open any form first. */
-type SlashAsker = FormAsker & { readonly identify: () => Promise<Actor> };
+type SlashRequester = FormRequester & { readonly identify: () => Promise<Actor> };
 
-/** Answers `/vault <text>`, after checking for secrets and for the role. Returns undefined if a form was opened. */
-export async function answerSlash(bot: Bot, text: string, asker: SlashAsker): Promise<Content | undefined> {
+/** Handles `/vault <text>`, after checking for secrets and for the role. Returns undefined if a form was opened. */
+export async function handleSlashCommand(
+  bot: Bot,
+  text: string,
+  requester: SlashRequester,
+): Promise<Content | undefined> {
   const all = readWords(text);
   const secret = findSecret(text) ?? findSecret(all.join(" "));
   if (secret !== undefined) {
@@ -60,21 +64,21 @@ export async function answerSlash(bot: Bot, text: string, asker: SlashAsker): Pr
   const guessed = runbookArguments(bot, typedName, rest);
   const found = guessed === undefined ? find(typedName) : guessedRunbook;
   const words = guessed ?? rest;
-  if (found === undefined) return unknownSubcommand(typedName, await asker.identify());
+  if (found === undefined) return unknownSubcommand(typedName, await requester.identify());
   const form = found.formFor?.(bot, words);
   if (form !== undefined) {
-    const why = await openStartForm(bot, asker, form);
+    const why = await openStartForm(bot, requester, form);
     return why === undefined ? undefined : say(`${why} ${WITHOUT_FORM}`);
   }
   if (found.ownForm !== undefined && words.length > 0) {
-    const why = await found.ownForm(bot, asker, words);
+    const why = await found.ownForm(bot, requester, words);
     return why === undefined ? undefined : say(why);
   }
-  return await answerWithRole(bot, found, { actor: await asker.identify(), words });
+  return await handleWithRoleCheck(bot, found, { actor: await requester.identify(), words });
 }
 
-async function answerWithRole(bot: Bot, found: Subcommand, { actor, words }: Typed): Promise<Content> {
-  if (found.open || covers(actor.role, "viewer")) return await found.answer(bot, { actor, words });
+async function handleWithRoleCheck(bot: Bot, found: Subcommand, { actor, words }: Typed): Promise<Content> {
+  if (found.open || covers(actor.role, "viewer")) return await found.handle(bot, { actor, words });
   bot.observer.refused("role");
   return say(needsRole("viewer", `use \`/vault ${found.usage.split(" ")[0] ?? ""}\``));
 }

@@ -25,11 +25,11 @@ export const run: Subcommand = {
   usage: "run [id]",
   summary: "one run: where it stands, who is next, what you may do now",
   open: false,
-  answer: async (bot, { actor, words }) => {
+  handle: async (bot, { actor, words }) => {
     const [typed, extra] = words;
     if (extra !== undefined) return say(`${shown(extra)} is one word too many: name one run.`);
     const id = typed === undefined ? await onlyOpen(bot) : idOf(typed);
-    if (id === undefined) return await runs.answer(bot, { actor, words: [] });
+    if (id === undefined) return await runs.handle(bot, { actor, words: [] });
     const loaded = (await bot.runs.get(id)) ?? (await bot.runs.get(id.toLowerCase()));
     return loaded === undefined ? await unknownRun(bot, id) : await draw(bot, loaded.run, actor);
   },
@@ -79,14 +79,20 @@ async function draw(bot: Bot, found: AnyRun, actor: Actor): Promise<Content> {
 async function gateBlocks(bot: Bot, found: AnyRun, actor: Actor): Promise<readonly Block[]> {
   const record = found.gates.find(({ outcome }) => outcome === "open");
   if (record === undefined || found.status !== "open") return [];
-  const asker = { actor, now: bot.clock.now() };
-  const { blocks } = gateMessage({ run: found, record, approvers: NO_APPROVERS, breakGlass: false, now: asker.now });
+  const requester = { actor, now: bot.clock.now() };
+  const { blocks } = gateMessage({
+    run: found,
+    record,
+    approvers: NO_APPROVERS,
+    breakGlass: false,
+    now: requester.now,
+  });
   const address = await gateAddress(bot, found.id, record);
   const there = link(address, "The gate's message, with what others said");
-  return [...withoutForbidden(blocks, record.gate, found, asker), ...(there === undefined ? [] : [context(there)])];
+  return [...withoutForbidden(blocks, record.gate, found, requester), ...(there === undefined ? [] : [context(there)])];
 }
 
-/** A failure only costs the link, not the answer. */
+/** A failure only costs the link, not the reply. */
 async function gateAddress(bot: Bot, runId: string, { gate }: GateRecord): Promise<string | undefined> {
   try {
     const message = await bot.messages.get(KEYS.gate(runId, gate.id));
@@ -96,7 +102,7 @@ async function gateAddress(bot: Bot, runId: string, { gate }: GateRecord): Promi
   }
 }
 
-type Asker = { readonly actor: Actor; readonly now: Timestamp };
+type Requester = { readonly actor: Actor; readonly now: Timestamp };
 
 /** The buttons that the person can probably use; the run service makes the final decision. */
 function runButtons(run: OpenRun, actor: Actor): readonly Button[] {
@@ -114,7 +120,12 @@ function roleFor(choice: RunChoice, { phase }: OpenRun): Role {
 }
 
 /** Removes the gate's buttons that the run service would refuse to this person. */
-function withoutForbidden(blocks: readonly Block[], gate: Gate, run: OpenRun, { actor, now }: Asker): readonly Block[] {
+function withoutForbidden(
+  blocks: readonly Block[],
+  gate: Gate,
+  run: OpenRun,
+  { actor, now }: Requester,
+): readonly Block[] {
   const forbidden = new Set<string>([
     ...(couldApprove(actor, run, gate, now) ? [] : [ACTIONS.approve, ACTIONS.confirmGate]),
     ...(covers(actor.role, "responder") ? [] : [ACTIONS.reject]),

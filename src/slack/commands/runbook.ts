@@ -29,14 +29,14 @@ function subcommand(mayStart: boolean): Subcommand {
       const plan = planRunbook(bot, words, mayStart);
       return plan.kind === "form" ? formOf(bot, plan.found, plan.how) : undefined;
     },
-    answer: async (bot, { actor, words }) => {
+    handle: async (bot, { actor, words }) => {
       const plan = planRunbook(bot, words, mayStart);
       if (plan.kind === "refusal") return say(plan.text);
       const { how } = plan;
-      const asked = { actor, words, how };
-      if (plan.kind === "all") return listAll(bot, asked);
-      if (plan.kind === "menu") return await runbookMenu(bot, asked, plan.head);
-      if (plan.kind === "hits") return listHits(bot, asked, plan.hits, plan.searched);
+      const menuRequest = { actor, words, how };
+      if (plan.kind === "all") return listAll(bot, menuRequest);
+      if (plan.kind === "menu") return await runbookMenu(bot, menuRequest, plan.head);
+      if (plan.kind === "hits") return listHits(bot, menuRequest, plan.hits, plan.searched);
       if (plan.kind === "start") return await startNow(bot, actor, plan.found, how);
       const {
         runbook: { id, title },
@@ -137,7 +137,7 @@ async function startNow(
   { runbook: found, inputs }: Candidate<Runbook>,
   how: StartHow,
 ): Promise<Content> {
-  const answer = await bot.runs.start({
+  const result = await bot.runs.start({
     runbook: found.id,
     inputs,
     by: actor,
@@ -145,6 +145,6 @@ async function startNow(
     ...(how.dryRun && { dryRun: true }),
     ...(how.drill && { drill: true }),
   });
-  if (!answer.ok) return say(escape(answer.why));
-  return say(describeStartedRun(bot, { runId: answer.runId, cluster: chosenClusters(found, inputs)[0], how }));
+  if (!result.ok) return say(escape(result.why));
+  return say(describeStartedRun(bot, { runId: result.runId, cluster: chosenClusters(found, inputs)[0], how }));
 }

@@ -16,9 +16,9 @@ export const silence: Subcommand = {
   usage: "silence [cluster] [node] [alert] [duration]",
   summary: "alone, the silences in Alertmanager; with more, the form to make one",
   open: false,
-  ownForm: async (bot, asker, words) =>
-    await openSilenceForm(bot, asker, { place: { channel: bot.channel, threadTs: undefined }, words }),
-  answer: async (bot, { actor }) => {
+  ownForm: async (bot, requester, words) =>
+    await openSilenceForm(bot, requester, { place: { channel: bot.channel, threadTs: undefined }, words }),
+  handle: async (bot, { actor }) => {
     const { silencer } = bot;
     if (silencer === undefined) return say(NOT_CONFIGURED);
     const listed = await readSilences({ ...bot, silencer });

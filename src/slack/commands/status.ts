@@ -22,7 +22,7 @@ export const status: Subcommand = {
   usage: "status [cluster]",
   summary: "each cluster's problems, what to do about them, and the state of every node",
   open: false,
-  answer: async (bot, { words }) => {
+  handle: async (bot, { words }) => {
     const { clusters, insight, clock, externalUrl } = bot;
     const named = clustersNamed(clusters, words);
     if ("refusal" in named) return named.refusal;

@@ -3,12 +3,12 @@ import { shortList } from "../../lib/short-list.ts";
 import type { Actor } from "../../people/access/person.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
 import type { StartRunForm } from "../actions/start-form.ts";
-import type { FormAsker } from "../actions/start-run.ts";
+import type { FormRequester } from "../actions/start-run.ts";
 import type { Bot } from "../bot.ts";
 import { say, section, type Block, type Content } from "../draw/content.ts";
 import { code, cutMarkup, link } from "../draw/mrkdwn.ts";
 
-/** Answers `/vault <name> …`; only the person who typed it sees the answer. */
+/** Handles `/vault <name> …`; only the person who typed it sees the reply. */
 export type Subcommand = {
   readonly usage: string;
   readonly summary: string;
@@ -16,9 +16,9 @@ export type Subcommand = {
   readonly open: boolean;
   /** The form that these words need, if any. It must not do I/O: Slack's trigger is valid for three seconds. */
   readonly formFor?: (bot: Bot, words: readonly string[]) => StartRunForm | undefined;
-  /** Opens a form instead of `answer` if any words were typed. Returns the reason (mrkdwn) if Slack shows none. */
-  readonly ownForm?: (bot: Bot, asker: FormAsker, words: readonly string[]) => Promise<string | undefined>;
-  readonly answer: (bot: Bot, typed: Typed) => Promise<Content>;
+  /** Opens a form instead of replying if any words were typed. Returns the reason (mrkdwn) if Slack shows none. */
+  readonly ownForm?: (bot: Bot, requester: FormRequester, words: readonly string[]) => Promise<string | undefined>;
+  readonly handle: (bot: Bot, typed: Typed) => Promise<Content>;
 };
 
 export type Typed = { readonly actor: Actor; readonly words: readonly string[] };

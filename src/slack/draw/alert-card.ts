@@ -35,7 +35,7 @@ type OfferedRunbook = {
   readonly id: string;
   readonly title: string;
   /** True if the alert's labels do not supply all of its inputs, so that the button opens a form. */
-  readonly asks?: boolean;
+  readonly needsInputs?: boolean;
 };
 
 export type AlertCard = {
@@ -174,9 +174,9 @@ export function openButtons(card: AlertCard, runbook: OfferedRunbook): readonly 
   const value = `alert:${card.id}`;
   if (card.reopens === true)
     return [buttons({ action: ACTIONS.openRunbookForm, text: "Reopen…", value: `${value}:${REOPEN_RUNBOOK}` })];
-  const asks = runbook.asks === true;
-  const action = asks ? ACTIONS.openRunbookForm : ACTIONS.openRunbook;
-  const text = `Open runbook: ${runbook.title}${asks ? "…" : ""}`;
+  const needsInputs = runbook.needsInputs === true;
+  const action = needsInputs ? ACTIONS.openRunbookForm : ACTIONS.openRunbook;
+  const text = `Open runbook: ${runbook.title}${needsInputs ? "…" : ""}`;
   const others = (card.others ?? []).slice(0, SHOWN_RUNBOOKS).map((other): Button => ({
     action: ACTIONS.openRunbookForm,
     text: `${other.title}…`,

@@ -28,15 +28,15 @@ export function gateMessage(message: GateMessage): Content {
   const { run, record, approvers } = message;
   const { gate } = record;
   const title = line(stepTitle(run, gate.step));
-  const asks = isAsked(run, record);
-  const head = asks
+  const isPending = isAwaitingApproval(run, record);
+  const head = isPending
     ? `${mentions(approvers.first)} :lock: *Approval needed:* ${title}`.trim()
     : `${outcomeHead(record)}: ${title}`;
   const text = `${formatModePrefix(run)}${head} on ${line(run.cluster, 100)}`;
   const call = `*Call* ${code(gate.plan.explain.call)}`;
   const { meanwhile } = motionOf(run, gate);
   const aside = meanwhile === undefined ? [] : [section(`*Meanwhile*\n${runText(run, meanwhile, gate.step)}`)];
-  if (!asks) {
+  if (!isPending) {
     const wasPassed = record.outcome === "agreed" || record.outcome === "broken";
     return { text, blocks: [section(`${head}\n${call}`), ...outcomeBlocks(run, record), ...(wasPassed ? aside : [])] };
   }
@@ -61,7 +61,7 @@ export function describeRequest(run: AnyRun, gate: Gate): string {
   return `${bold(who)} asks, on ${code(run.cluster, 100)}: ${line(why)}${warned.join("")}`;
 }
 
-export function isAsked(run: AnyRun, record: GateRecord): boolean {
+export function isAwaitingApproval(run: AnyRun, record: GateRecord): boolean {
   return record.outcome === "open" && run.status === "open" && run.cancelling === undefined;
 }
 
@@ -204,7 +204,7 @@ function outcomeBlocks(run: AnyRun, record: GateRecord): readonly Block[] {
   return text === undefined && at === undefined ? [] : [context(text, at === undefined ? undefined : time(at))];
 }
 
-/** The answer (mrkdwn) to a click on a closed gate. */
+/** The reply (mrkdwn) to a click on a closed gate. */
 export function gateClosed(run: AnyRun, record: GateRecord): string {
   const at = record.closedAt === undefined ? "" : ` ${time(record.closedAt)}`;
   const why = whyClosed(run, record);

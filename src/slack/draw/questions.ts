@@ -10,7 +10,7 @@ import { currentTitle, taskOf } from "../../runs/screen/request.ts";
 import { screenOf } from "../../runs/screen/screen.ts";
 import { ACTIONS, KEYS, writeValue, type OpenKind } from "../ids.ts";
 import { buttons, context, section, type Block, type Content, type Wanted } from "./content.ts";
-import { isAsked, describeShortage } from "./gate.ts";
+import { isAwaitingApproval, describeShortage } from "./gate.ts";
 import { code, codeBlock, escape, line, mentions, time } from "./mrkdwn.ts";
 import { printedBlocks } from "./printed.ts";
 import type { Question } from "./reminders.ts";
@@ -20,34 +20,34 @@ import { stepTitle } from "./run-status.ts";
 import { runText } from "./runbook-text.ts";
 
 /** `question` is set if the message gets a reminder when it is not answered. */
-type Asked = { readonly message: Wanted; readonly question: Question | undefined };
+type PromptMessage = { readonly message: Wanted; readonly question: Question | undefined };
 
 /** The message for what the run is waiting for a person to do, if anything. Gates have their own message. */
 // oxlint-disable-next-line complexity -- one case a phase
-export function askedNow(run: OpenRun, draw: RunContext): Asked | undefined {
+export function renderCurrentPrompt(run: OpenRun, draw: RunContext): PromptMessage | undefined {
   const { phase } = run;
   // A run that is being aborted asks no more questions.
   if (run.cancelling !== undefined) return undefined;
   const mention = [...new Set([mentionAssignee(run, draw), ...mentionKeyHolders(run, draw)])].join(" ").trim();
-  const asks = (kind: AskingKind, which: string, content: Content): Asked =>
-    asked({ run, kind, which, mention }, { ...content, blocks: [...content.blocks, choices(run, draw)] });
+  const toPrompt = (kind: PromptKind, which: string, content: Content): PromptMessage =>
+    buildPrompt({ run, kind, which, mention }, { ...content, blocks: [...content.blocks, choices(run, draw)] });
   switch (phase.name) {
     case "manual": {
-      const { message, question } = asks("manual", attemptOf(run, phase.step), manualMessage(run, phase, mention));
+      const { message, question } = toPrompt("manual", attemptOf(run, phase.step), manualMessage(run, phase, mention));
       return { message: { ...message, urgent: isWithdrawn(phase) }, question };
     }
     case "stuck":
-      return asks("stuck", attemptOf(run, phase.step), stuckMessage(run, phase.step, phase.failure, mention));
+      return toPrompt("stuck", attemptOf(run, phase.step), stuckMessage(run, phase.step, phase.failure, mention));
     case "unknown":
-      return asks("unknown", phase.attempt.id, unknownMessage(run, phase, mention));
+      return toPrompt("unknown", phase.attempt.id, unknownMessage(run, phase, mention));
     case "asking":
-      return asks("asking", attemptOf(run, phase.step), askMessage(run, phase, mention));
+      return toPrompt("asking", attemptOf(run, phase.step), askMessage(run, phase, mention));
     case "held":
-      return asks("held", `${attemptOf(run, phase.step)}.${run.gates.length}`, heldMessage(run, phase, mention));
+      return toPrompt("held", `${attemptOf(run, phase.step)}.${run.gates.length}`, heldMessage(run, phase, mention));
     case "locking": {
       if (phase.heldBy === undefined) return undefined;
       // No reminder: it waits for another run, not for a person.
-      const { message } = asks("locked", phase.heldBy.runId, lockedMessage(run, phase.step, phase.heldBy, draw));
+      const { message } = toPrompt("locked", phase.heldBy.runId, lockedMessage(run, phase.step, phase.heldBy, draw));
       return { message, question: undefined };
     }
     case "between":
@@ -76,7 +76,7 @@ export function requestBlocks(run: OpenRun): readonly Block[] {
 
 export function gateQuestions(run: OpenRun, { approversOf }: RunContext): readonly Question[] {
   return run.gates
-    .filter((record) => isAsked(run, record))
+    .filter((record) => isAwaitingApproval(run, record))
     .map(({ gate }) => ({
       key: KEYS.gate(run.id, gate.id),
       asks: `*approval needed:* ${line(stepTitle(run, gate.step))}`,
@@ -86,15 +86,15 @@ export function gateQuestions(run: OpenRun, { approversOf }: RunContext): readon
     }));
 }
 
-type AskingKind = Exclude<OpenKind, "calling">;
+type PromptKind = Exclude<OpenKind, "calling">;
 type QuestionParts = {
   readonly run: OpenRun;
-  readonly kind: AskingKind;
+  readonly kind: PromptKind;
   readonly which: string;
   readonly mention: string;
 };
 
-const KIND_LABELS: Readonly<Record<AskingKind, string>> = {
+const KIND_LABELS: Readonly<Record<PromptKind, string>> = {
   manual: "*manual step:*",
   stuck: "*a step failed and needs a decision:*",
   unknown: "*did it happen?*",
@@ -103,7 +103,7 @@ const KIND_LABELS: Readonly<Record<AskingKind, string>> = {
   held: "*held back, the alert is resolved:*",
 };
 
-function asked({ run, kind, which, mention }: QuestionParts, content: Content): Asked {
+function buildPrompt({ run, kind, which, mention }: QuestionParts, content: Content): PromptMessage {
   const step = stepOf(run.phase);
   const key = KEYS.open(run.id, kind, step, which);
   const asks = `${KIND_LABELS[kind]} ${line(currentTitle(run))}`;

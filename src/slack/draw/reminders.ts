@@ -9,7 +9,7 @@ import type { RunContext } from "./run-context.ts";
 export type Question = {
   /** The key of its message. */
   readonly key: string;
-  /** What is asked, as mrkdwn: `*approval needed:* Restart vault-2`. */
+  /** The question's summary, as mrkdwn: `*approval needed:* Restart vault-2`. */
   readonly asks: string;
   /** The mentions (mrkdwn) of those who should answer; may be empty. */
   readonly mention: string;

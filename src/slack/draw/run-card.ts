@@ -9,7 +9,7 @@ import { screenOf, type Screen } from "../../runs/screen/screen.ts";
 import { ACTIONS, writeValue } from "../ids.ts";
 import { clusterState } from "./cluster-status.ts";
 import { buttons, context, header, section, type Block, type Button, type Content } from "./content.ts";
-import { isAsked, describeShortage } from "./gate.ts";
+import { isAwaitingApproval, describeShortage } from "./gate.ts";
 import { MAX } from "./limits.ts";
 import { bold, code, line, link } from "./mrkdwn.ts";
 import { blockerBlocks, changeButtons, choiceButtons, detailsButton, reopenButtons } from "./run-buttons.ts";
@@ -53,7 +53,7 @@ function situationBlocks({ situation }: Screen): readonly Block[] {
 function standing(run: OpenRun, { now, approversOf }: RunContext): readonly string[] {
   const { forMs } = runningFor(run, now);
   if (forMs > 0) return [`Running for ${formatDuration(forMs)}`];
-  const gate = run.gates.find((record) => isAsked(run, record))?.gate;
+  const gate = run.gates.find((record) => isAwaitingApproval(run, record))?.gate;
   const shortage = gate && describeShortage(gate, approversOf(run, gate));
   return shortage === undefined ? [] : [`:warning: ${shortage}`];
 }

@@ -7,9 +7,9 @@ import { KEYS } from "../ids.ts";
 import { carryRemarks, remarkBlocks, withRemarks, type Carried } from "./carried-remarks.ts";
 import { say, type Drawn, type Wanted } from "./content.ts";
 import { endMessage } from "./end-message.ts";
-import { gateMessage, isAsked, leftOf } from "./gate.ts";
+import { gateMessage, isAwaitingApproval, leftOf } from "./gate.ts";
 import { bold, code, escape, line } from "./mrkdwn.ts";
-import { askedNow, gateQuestions } from "./questions.ts";
+import { renderCurrentPrompt, gateQuestions } from "./questions.ts";
 import { waitMessages } from "./reminders.ts";
 import { pageOf, runCard, runningFor } from "./run-card.ts";
 import { NO_APPROVERS, type RunContext } from "./run-context.ts";
@@ -29,14 +29,14 @@ export function runMessages({ run, head }: LoadedRun, draw: RunContext): Drawn {
   const before = [card, ...happened(run, draw, carried)];
   if (run.status === "finished")
     return { messages: [...before, endMessage(run, head, draw, carried.rest)], againAt: undefined };
-  const asked = askedNow(run, draw);
-  const questions = [...gateQuestions(run, draw), ...(asked?.question === undefined ? [] : [asked.question])];
+  const prompt = renderCurrentPrompt(run, draw);
+  const questions = [...gateQuestions(run, draw), ...(prompt?.question === undefined ? [] : [prompt.question])];
   const waits = waitMessages(run, questions, draw);
   const remarks = carried.before.get(viewRun(run).currentStep ?? "");
   return {
     messages: [
       ...before,
-      ...(asked === undefined ? [] : [withRemarks(run, remarks, asked.message)]),
+      ...(prompt === undefined ? [] : [withRemarks(run, remarks, prompt.message)]),
       ...waits.messages,
     ],
     againAt: earliest([waits.againAt, runningFor(run, draw.now).nextAt, ...countdowns(run, draw.now)]),
@@ -44,7 +44,9 @@ export function runMessages({ run, head }: LoadedRun, draw: RunContext): Drawn {
 }
 
 function countdowns(run: AnyRun, now: Timestamp): readonly (Timestamp | undefined)[] {
-  return run.gates.filter((record) => isAsked(run, record)).map(({ gate }) => leftOf(gate.expiresAt, now).nextAt);
+  return run.gates
+    .filter((record) => isAwaitingApproval(run, record))
+    .map(({ gate }) => leftOf(gate.expiresAt, now).nextAt);
 }
 
 function earliest(moments: readonly (Timestamp | undefined)[]): Timestamp | undefined {
@@ -74,7 +76,7 @@ function happened(run: AnyRun, draw: RunContext, { before, alone }: Carried): re
 /** A destructive gate is announced in the channel too. */
 function gateOf(run: AnyRun, record: GateRecord, { approversOf, breakGlass, now }: RunContext): Wanted {
   const { gate } = record;
-  const approvers = run.status === "open" && isAsked(run, record) ? approversOf(run, gate) : NO_APPROVERS;
+  const approvers = run.status === "open" && isAwaitingApproval(run, record) ? approversOf(run, gate) : NO_APPROVERS;
   return {
     key: KEYS.gate(run.id, gate.id),
     mode: "live",

@@ -64,14 +64,14 @@ function gatesOf({ actor, state, now }: HomePage): readonly Block[] {
   ];
 }
 
-export function drawWithoutRole(actor: Actor, slackId: string, askWhom: readonly string[]): readonly Block[] {
-  const who = mentions(askWhom.slice(0, 5));
-  const ask = who === "" ? "whoever maintains sealwatch's configuration" : who;
+export function drawWithoutRole(actor: Actor, slackId: string, adminIds: readonly string[]): readonly Block[] {
+  const who = mentions(adminIds.slice(0, 5));
+  const contact = who === "" ? "whoever maintains sealwatch's configuration" : who;
   const lookupFailures = actor.standing?.untold ?? [];
   return [
     header("You have no role here yet"),
     section(
-      `sealwatch watches Vault and walks people through repairs. To see anything you need a role: ask ${ask} to add you to \`access\`, with your member id ${code(slackId)}.`,
+      `sealwatch watches Vault and walks people through repairs. To see anything you need a role: ask ${contact} to add you to \`access\`, with your member id ${code(slackId)}.`,
     ),
     ...(lookupFailures.length === 0
       ? []

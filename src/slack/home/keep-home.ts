@@ -58,7 +58,7 @@ async function lastShown({ messages }: HomeKeeper, userId: string) {
 
 async function draw(keeper: HomeKeeper, userId: string): Promise<readonly Block[]> {
   const actor = await keeper.identify(userId);
-  if (actor.role === undefined) return drawWithoutRole(actor, userId, (await keeper.askWhom?.()) ?? []);
+  if (actor.role === undefined) return drawWithoutRole(actor, userId, (await keeper.listAdmins?.()) ?? []);
   return drawHome({ ...keeper, actor, state: await keeper.state(), now: keeper.clock.now() });
 }
 
@@ -91,7 +91,7 @@ export type HomeParts = Pick<
   | "logger"
 > & {
   /** The member ids of people who can grant a role; default: none. */
-  readonly askWhom?: (() => Promise<readonly string[]>) | undefined;
+  readonly listAdmins?: (() => Promise<readonly string[]>) | undefined;
 };
 
 type HomeKeeper = HomeParts & {

@@ -12,7 +12,7 @@ import { createUploads, type Job, type UploadStatus, type Uploads } from "./uplo
 
 /** A message with the images that are ready. */
 export type Attached = Content & {
-  /** When to ask again for the remaining pictures or the file; undefined if none is pending. */
+  /** When to check again for the remaining images or the file; undefined if none is pending. */
   readonly againMs: number | undefined;
 };
 
@@ -59,12 +59,12 @@ export function createAttachments(options: AttachmentsOptions): Attachments {
 async function resolve(options: AttachmentsOptions, uploads: Uploads, wanted: Wanted, place: Place): Promise<Attached> {
   const images = await Promise.all(
     chartsOf(wanted).map(async (chart) => {
-      const status = await uploads.ask(await imageJob(options, chart, place));
+      const status = await uploads.request(await imageJob(options, chart, place));
       return { status, blocks: status.kind === "there" ? [imageBlock(chart, status.id)] : [] };
     }),
   );
   const file = await fileJob(options, wanted, place);
-  const uploaded = file === undefined ? [] : [await uploads.ask(file)];
+  const uploaded = file === undefined ? [] : [await uploads.request(file)];
   return {
     text: wanted.text,
     blocks: [...wanted.blocks, ...images.flatMap(({ blocks }) => blocks)],

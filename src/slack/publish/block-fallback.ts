@@ -22,9 +22,9 @@ export function createBlockFallback(logger: Logger): WithFallback {
     refused: readonly string[],
   ): Promise<T> => {
     const form = without(wanted, new Set([...unsupported, ...refused]));
-    let answer: T;
+    let response: T;
     try {
-      answer = await send(form);
+      response = await send(form);
     } catch (error) {
       const kinds = refusedKinds(error, form);
       if (kinds.length === 0) throw error;
@@ -35,7 +35,7 @@ export function createBlockFallback(logger: Logger): WithFallback {
         logger.warn("slack refuses a kind of block; classic blocks are sent instead", { kind });
       unsupported.add(kind);
     }
-    return answer;
+    return response;
   };
   return async (wanted, send) => await attempt(wanted, send, []);
 }

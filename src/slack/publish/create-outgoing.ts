@@ -27,7 +27,7 @@ export type OutgoingOptions = SlackRoute & {
 const INTERACTIVE_MS = 2000;
 const BACKGROUND_MS = 10_000;
 
-/** Uses one client with a short timeout for answers to people, and one for the rest, which the publisher retries. */
+/** Uses one client with a short timeout for replies to people, and one for the rest, which the publisher retries. */
 export function createOutgoing(options: OutgoingOptions): Outgoing {
   const { botToken, deletionToken, clock, observer = silentObserver, backgroundMs = BACKGROUND_MS } = options;
   const counted: Counted = counting(observer, clock);
@@ -39,7 +39,7 @@ export function createOutgoing(options: OutgoingOptions): Outgoing {
   const withFallback = createBlockFallback(options.logger);
   return {
     ...messageCalls(background, counted, withFallback, clock),
-    ...answerCalls(interactive, counted, fetch, withFallback),
+    ...replyCalls(interactive, counted, fetch, withFallback),
     ...viewCalls({ interactive, background, counted, withFallback }),
     ...fileCalls(background, counted, fetch),
     findKeys: async (place, since) => await findKeys(pagesOf(background, counted, place), place, since),
@@ -58,9 +58,9 @@ function counting(observer: SlackObserver, clock: Clock): Counted {
     const from = clock.now();
     const report = (result: CallResult): void => observer.called(method, result, (clock.now() - from) / 1000);
     try {
-      const answer = await call();
+      const response = await call();
       report("ok");
-      return answer;
+      return response;
     } catch (error) {
       report(resultOf(error));
       throw error;
@@ -92,11 +92,11 @@ function messageCalls(
     post: async ({ channel, threadTs }, keys, content, broadcast) => {
       const thread = threadTs === undefined ? {} : { thread_ts: threadTs, reply_broadcast: broadcast };
       const metadata = metadataOf(keys, clock.now());
-      const answer = await withFallback(content, async (form) => {
+      const response = await withFallback(content, async (form) => {
         const message = { channel, ...fitted(form), ...QUIET, ...(thread as { thread_ts: string }), metadata };
         return await counted("chat.postMessage", async () => await client.chat.postMessage(message));
       });
-      return answer.ts ?? "";
+      return response.ts ?? "";
     },
     update: async (channel, ts, content) =>
       await withFallback(content, async (form) => {
@@ -109,12 +109,12 @@ function messageCalls(
         await counted("chat.postMessage", async () => await client.chat.postMessage(message));
       }),
     whoAmI: async () => {
-      const answer = await counted("auth.test", async () => await client.auth.test());
+      const response = await counted("auth.test", async () => await client.auth.test());
       return {
-        userId: answer.user_id ?? "",
-        teamId: answer.team_id ?? "",
-        enterpriseId: answer.enterprise_id ?? undefined,
-        botId: answer.bot_id ?? "",
+        userId: response.user_id ?? "",
+        teamId: response.team_id ?? "",
+        enterpriseId: response.enterprise_id ?? undefined,
+        botId: response.bot_id ?? "",
       };
     },
   };
@@ -122,7 +122,7 @@ function messageCalls(
 
 const RESPOND_TIMEOUT_MS = 5000;
 
-function answerCalls(
+function replyCalls(
   client: webApi.WebClient,
   counted: Counted,
   fetch: SlackFetch,
@@ -142,11 +142,11 @@ function answerCalls(
         async (form) => await counted("response_url", async () => await respond(fetch, responseUrl, form)),
       ),
     permalink: async (channel, message_ts) => {
-      const answer = await counted(
+      const response = await counted(
         "chat.getPermalink",
         async () => await client.chat.getPermalink({ channel, message_ts }),
       );
-      return answer.permalink ?? "";
+      return response.permalink ?? "";
     },
     viewErrors: (errors) => {
       const cutErrors = Object.entries(errors).map(([block, text]) => [block, cut(clean(text), MAX.errorText)]);
@@ -157,15 +157,15 @@ function answerCalls(
 
 /** Used instead of Bolt's `respond`, which has no timeout. */
 async function respond(fetch: SlackFetch, responseUrl: string, content: Content): Promise<void> {
-  const answer = await fetch(responseUrl, {
+  const response = await fetch(responseUrl, {
     method: "POST",
     headers: { "content-type": "application/json; charset=utf-8" },
     body: JSON.stringify({ response_type: "ephemeral", replace_original: false, ...fitted(content) }),
     redirect: "error",
     signal: AbortSignal.timeout(RESPOND_TIMEOUT_MS),
   });
-  if (answer.ok) return;
-  const message = `cannot answer at the response URL: HTTP ${answer.status}; the person can ask again`;
+  if (response.ok) return;
+  const message = `cannot answer at the response URL: HTTP ${response.status}; the person can ask again`;
   throw new FailureError({ reason: "refused", message, retryable: false });
 }
 
@@ -187,8 +187,8 @@ function viewCalls({
     openView: async (trigger_id, wanted) =>
       await withFallback(wanted, async (form) => {
         const view = fitView(clean(form));
-        const answer = await counted("views.open", async () => await interactive.views.open({ trigger_id, view }));
-        return { id: answer.view?.id ?? "", hash: answer.view?.hash ?? "" };
+        const response = await counted("views.open", async () => await interactive.views.open({ trigger_id, view }));
+        return { id: response.view?.id ?? "", hash: response.view?.hash ?? "" };
       }),
     updateView: async ({ id: view_id, hash }, wanted) =>
       await withFallback(wanted, async (form) => {
@@ -209,14 +209,14 @@ const UPLOAD_TIMEOUT_MS = 10_000;
 function fileCalls(client: webApi.WebClient, counted: Counted, fetch: SlackFetch): Pick<Outgoing, "upload"> {
   return {
     upload: async (file, share) => {
-      const asked = {
+      const args = {
         filename: clean(file.name),
         length: file.bytes.byteLength,
         ...(file.snippetType === undefined ? {} : { snippet_type: file.snippetType }),
       };
       const ticket = await counted(
         "files.getUploadURLExternal",
-        async () => await client.files.getUploadURLExternal(asked),
+        async () => await client.files.getUploadURLExternal(args),
       );
       const id = ticket.file_id ?? "";
       await counted("files.upload", async () => await send(fetch, ticket.upload_url ?? "", file));
@@ -241,23 +241,23 @@ function fileCalls(client: webApi.WebClient, counted: Counted, fetch: SlackFetch
 
 /** The upload URL is its own credential, so no token is sent. */
 async function send(fetch: SlackFetch, address: string, { name, bytes }: Upload): Promise<void> {
-  const answer = await fetch(address, {
+  const response = await fetch(address, {
     method: "POST",
     headers: { "content-type": "application/octet-stream" },
     body: new Uint8Array(bytes),
     redirect: "error",
     signal: AbortSignal.timeout(UPLOAD_TIMEOUT_MS),
   });
-  if (answer.ok) return;
-  const message = `cannot upload ${clean(name)} to Slack: HTTP ${answer.status}; the message is sent without it`;
+  if (response.ok) return;
+  const message = `cannot upload ${clean(name)} to Slack: HTTP ${response.status}; the message is sent without it`;
   throw new FailureError({ reason: "server-error", message, retryable: true });
 }
 
 function pagesOf(client: webApi.WebClient, counted: Counted, { channel, threadTs: ts }: Place): ReadPage {
   return async (page) => {
-    const asked = { channel, include_all_metadata: true, ...page };
+    const args = { channel, include_all_metadata: true, ...page };
     return ts === undefined
-      ? await counted("conversations.history", async () => await client.conversations.history(asked))
-      : await counted("conversations.replies", async () => await client.conversations.replies({ ...asked, ts }));
+      ? await counted("conversations.history", async () => await client.conversations.history(args))
+      : await counted("conversations.replies", async () => await client.conversations.replies({ ...args, ts }));
   };
 }

@@ -28,7 +28,7 @@ type DispatcherOptions = {
   readonly outbox: Pick<Outbox, "due" | "settle">;
   readonly planOf: (item: OutboxItem) => Promise<Plan>;
   readonly lanes: (name: string) => Lane;
-  /** A cheap call that shows whether Slack answers. */
+  /** A cheap call that shows whether Slack responds. */
   readonly probe: () => Promise<unknown>;
   /** Called each time the loop finds nothing to do. */
   readonly onIdle: () => void;
@@ -290,7 +290,7 @@ function handleFailure(loop: Loop, call: SlackCall, error: unknown): void {
   logger.warn("cannot send to slack; trying again", { step: call.id, failures, error: error.message });
 }
 
-/** A 429 pauses the call's lane, an unclear answer pauses everything until Slack answers, a refusal delays the call. */
+/** A 429 pauses the call's lane, an unclear response pauses everything until Slack responds, a refusal delays the call. */
 function handleSlackError(loop: Loop, { id, lane }: SlackCall, error: unknown): void {
   const { backoff, lanes, clock, availability, throttledUntil, logger } = loop;
   const failure = sortSlackError(error);

@@ -64,6 +64,6 @@ async function closeUnseen(sender: Sender, { record, content, thread }: Closing)
   if (!replaces) return await ledger.remember({ ...record, digest: CLOSED_UNSEEN });
   // The old message keeps its buttons, which no longer do anything, so the outcome is posted below it.
   const send = async (form: Content): Promise<string> => await outgoing.post(thread.place, [record.key], form, false);
-  const { answer } = await sendFitting(sender, { wanted: content, place: thread.place, send });
-  await ledger.remember({ ...record, ts: answer, digest: await closedDigest(content) });
+  const { response } = await sendFitting(sender, { wanted: content, place: thread.place, send });
+  await ledger.remember({ ...record, ts: response, digest: await closedDigest(content) });
 }

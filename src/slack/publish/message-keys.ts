@@ -1,4 +1,4 @@
-/* A post carries its keys as metadata, by which it is found again if Slack's answer was lost. */
+/* A post carries its keys as metadata, by which it is found again if Slack's response was lost. */
 import type { types, webApi } from "@slack/bolt";
 import { z } from "zod";
 import type { Timestamp } from "../../lib/clock.ts";

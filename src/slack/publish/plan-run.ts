@@ -86,7 +86,7 @@ function placing({ channelOf }: RunPlanner, { run, records, root }: Placed): (me
   };
 }
 
-type Asked = {
+type ClosingContext = {
   readonly wanted: readonly Wanted[];
   readonly records: Records;
   readonly place: (message: { key: string }) => Thread;
@@ -96,17 +96,17 @@ type Asked = {
 function closingCalls(
   { sender }: RunPlanner,
   { run }: LoadedRun,
-  { wanted, records, place }: Asked,
+  { wanted, records, place }: ClosingContext,
 ): readonly SlackCall[] {
   const keys = new Set(wanted.map(({ key }) => key));
   return [...records.values()].flatMap((record) => {
-    const asked = parseOpenKey(record.key);
+    const prompt = parseOpenKey(record.key);
     const isPosting = sender.ledger.posting.has(record.key);
-    if (asked === undefined || keys.has(record.key) || isClosed(record.digest) || isPosting) return [];
+    if (prompt === undefined || keys.has(record.key) || isClosed(record.digest) || isPosting) return [];
     const { before } = carryRemarks(run, (key) => records.get(key)?.ts !== undefined);
-    const content = withRemarks(run, before.get(asked.step), {
+    const content = withRemarks(run, before.get(prompt.step), {
       key: record.key,
-      ...closedMessage(run, asked.kind, asked.step),
+      ...closedMessage(run, prompt.kind, prompt.step),
     });
     const isWaiting = isClosedButPartial(record.digest);
     return [
@@ -210,7 +210,7 @@ function timeOf(ts: string | undefined): number | undefined {
   return ts === undefined ? undefined : Math.floor(Number(ts) * 1000);
 }
 
-/** How long to wait for the cluster's state: a gate must not be delayed by a cluster that does not answer. */
+/** How long to wait for the cluster's state: a gate must not be delayed by a cluster that does not respond. */
 const FACTS_TIMEOUT_MS = 500;
 /** The cluster's state is cached this long, so that drawing twice in a row gives the same card. */
 const FRESH_MS = 3000;

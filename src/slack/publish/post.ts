@@ -35,7 +35,7 @@ export async function post(sender: Sender, posting: Posting): Promise<void> {
 async function rememberAll(
   { ledger, recent }: Sender,
   { batch, thread }: Posting,
-  { answer: ts, againMs }: SentForm<string>,
+  { response: ts, againMs }: SentForm<string>,
 ): Promise<void> {
   const { channel } = thread.place;
   const digests = await Promise.all(batch.map(digestOf));

@@ -43,11 +43,11 @@ export type Publisher = {
 };
 
 export type PublisherStatus = {
-  /** How many items of the outbox are due; undefined if the store does not answer. */
+  /** How many items of the outbox are due; undefined if the store does not respond. */
   readonly depth: number | undefined;
   /** Since when the oldest of them has been waiting. */
   readonly oldestAt: Timestamp | undefined;
-  /** Since when Slack has given this replica no clear answer. */
+  /** Since when Slack has given this replica no clear response. */
   readonly awaySince: Timestamp | undefined;
   /** Whether this replica holds the lock. */
   readonly isSender: boolean;

@@ -92,7 +92,7 @@ async function release({ logger }: SenderLockOptions, kept: KeptLock): Promise<v
 
 /**
  * Tracks until when the lock is certainly ours. A process that was suspended can then tell from its clock that the lock
- * has expired, before any answer from the store arrives.
+ * has expired, before any response from the store arrives.
  */
 function trackExpiry(lock: TimedLock): { readonly lock: TimedLock; readonly until: () => Timestamp } {
   let until: Timestamp = 0;

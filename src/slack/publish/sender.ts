@@ -33,8 +33,8 @@ type Sending<T> = {
   readonly send: (content: Content) => Promise<T>;
 };
 
-/** The call's answer and, if pictures are still pending, the milliseconds until they are expected. */
-export type SentForm<T> = { readonly answer: T; readonly againMs: number | undefined };
+/** The call's response and, if images are still pending, the milliseconds until they are expected. */
+export type SentForm<T> = { readonly response: T; readonly againMs: number | undefined };
 
 /**
  * Tries ever simpler forms until Slack accepts one: with images, without, as a sentence with buttons, as a sentence.
@@ -46,7 +46,7 @@ export async function sendFitting<T>(sender: Sender, { wanted, place, send }: Se
   for (const form of forms) {
     if (!sender.isOurs()) throw new LostLockError();
     try {
-      return { answer: await send(form), againMs };
+      return { response: await send(form), againMs };
     } catch (error) {
       if (refusalOf(error) !== "too-much" || form === forms.at(-1)) throw error;
       sender.logger.warn("slack refuses a message as too large or invalid; sending a simpler form", {
@@ -76,8 +76,8 @@ function minimal(content: Content): Content {
 const MARGIN_MS = 5 * 60_000;
 
 /**
- * Asks Slack which of the posts with an unknown outcome exist, and returns their ts by key; the others are marked as
- * absent. Each is looked for where it was posted, which may differ from where it belongs now (`place`).
+ * Looks up in Slack which of the posts with an unknown outcome exist, and returns their ts by key; the others are
+ * marked as absent. Each is looked for where it was posted, which may differ from where it belongs now (`location`).
  */
 export async function lookUp(
   sender: Sender,

@@ -10,12 +10,12 @@ import { PASSING, sortSlackError, type SlackFailure } from "../web-client.ts";
 /** Runs upload jobs in the background, one at a time, and records them in the message store. */
 export type Uploads = {
   /** Returns a job's status, and starts it if it is due. Does not wait for it, and never throws. */
-  readonly ask: (job: Job) => Promise<UploadStatus>;
+  readonly request: (job: Job) => Promise<UploadStatus>;
   /** Reports that Slack refused to show an uploaded file. After `MAX_REFUSALS` the file is given up. Never throws. */
   readonly notYet: (job: Pick<Job, "key" | "channel">) => Promise<UploadStatus>;
 };
 
-/** `id` is Slack's id of the file; `afterMs` is when to ask again. */
+/** `id` is Slack's id of the file; `afterMs` is when to check again. */
 export type UploadStatus =
   | { readonly kind: "there"; readonly id: string }
   | { readonly kind: "later"; readonly afterMs: number }
@@ -30,7 +30,7 @@ export type Job = {
    * once; otherwise retrying does no harm.
    */
   readonly shared: boolean;
-  /** Checks that Slack answers before a shared upload begins, so that an outage does not use up its one retry. */
+  /** Checks that Slack responds before a shared upload begins, so that an outage does not use up its one retry. */
   readonly check?: () => Promise<unknown>;
   /** Makes the bytes. An error here is not retried, as it would only happen again. */
   readonly prepare: () => Promise<Uint8Array>;
@@ -74,7 +74,7 @@ export function createUploads(options: UploadsOptions): Uploads {
     queue: Promise.resolve(),
   };
   return {
-    ask: async (job) => {
+    request: async (job) => {
       try {
         const recalled = uploader.states.get(job.key) ?? (await loadState(uploader, job));
         // Another caller may have started the job while the store was read.

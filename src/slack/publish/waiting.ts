@@ -69,18 +69,18 @@ export function createBackoff(clock: Clock): Backoff {
   };
 }
 
-/** A circuit breaker: after a call without a clear answer, only probes are sent until Slack answers again. */
+/** A circuit breaker: after a call without a clear response, only probes are sent until Slack responds again. */
 export type Availability = {
-  /** Since when Slack has given no clear answer; undefined while it answers. */
+  /** Since when Slack has given no clear response; undefined while it responds. */
   readonly awaySince: () => Timestamp | undefined;
-  /** Reports a call without a clear answer, and starts probing. */
+  /** Reports a call without a clear response, and starts probing. */
   readonly doubt: () => void;
 };
 
 /** `probe` must be cheap and change nothing. */
 type AvailabilityOptions = {
   readonly probe: () => Promise<unknown>;
-  /** Called when Slack answers again. */
+  /** Called when Slack responds again. */
   readonly onBack: () => void;
   readonly clock: Clock;
   readonly delay: Delay;

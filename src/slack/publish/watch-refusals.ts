@@ -32,12 +32,12 @@ export function watchRefusals(parts: Parts): Sender["outgoing"] {
       logger.warn("cannot store whether slack refuses a channel", { error: toFailure(error).message });
     });
   };
-  const watched = async <T>(call: Call, answer: Promise<T>): Promise<T> => {
-    await answer.then(
+  const watched = async <T>(call: Call, response: Promise<T>): Promise<T> => {
+    await response.then(
       () => inOrder(async () => await sent(call)),
       (error: unknown) => inOrder(async () => await refused(call, error)),
     );
-    return await answer;
+    return await response;
   };
   return {
     findKeys: outgoing.findKeys,

@@ -7,11 +7,11 @@ import type { SlackAccount } from "../../people/access/sources.ts";
 import { createSlackDirectory } from "../user-groups.ts";
 import { createWebClient, sortSlackError, type SlackRoute } from "../web-client.ts";
 
-/** Slack's answer or its error code. `unclear` means that Slack gave no definite answer. */
-export type Answered<T> =
+/** Slack's response or its error code. `unclear` means that Slack gave no definite response. */
+export type ApiResult<T> =
   { readonly value: T } | { readonly error: string; readonly unclear: boolean; readonly needed?: string };
 
-/** The answer of the `SlackDirectory`, or why it failed. */
+/** The result of the `SlackDirectory`, or why it failed. */
 export type DirectoryResult<T> = { readonly value: T } | { readonly failure: Failure };
 
 export type TokenHolder = {
@@ -23,20 +23,20 @@ export type TokenHolder = {
   readonly userId: string;
   /** Undefined for a person's token. */
   readonly botId: string | undefined;
-  /** From a header of the answer; undefined if Slack did not send it. */
+  /** From a response header; undefined if Slack did not send it. */
   readonly scopes: readonly string[] | undefined;
 };
 
-/** The answers for `sealwatch slack check`. To get them, nothing is posted and no message is read. */
+/** The results for `sealwatch slack check`. To get them, nothing is posted and no message is read. */
 export type SlackExam = {
-  readonly bot: Answered<TokenHolder>;
+  readonly bot: ApiResult<TokenHolder>;
   /** Undefined in HTTP mode. */
-  readonly connection: Answered<undefined> | undefined;
-  readonly channels: ReadonlyMap<string, Answered<undefined>>;
+  readonly connection: ApiResult<undefined> | undefined;
+  readonly channels: ReadonlyMap<string, ApiResult<undefined>>;
   readonly userGroups: ReadonlyMap<string, DirectoryResult<number>>;
   readonly people: ReadonlyMap<string, DirectoryResult<SlackAccount>>;
   /** Undefined without a deletion token. */
-  readonly deletion: Answered<TokenHolder> | undefined;
+  readonly deletion: ApiResult<TokenHolder> | undefined;
 };
 
 /** A token that is undefined is not checked. */
@@ -53,7 +53,7 @@ export type SlackQuestions = SlackRoute & {
 
 const TIMEOUT_MS = 10_000;
 
-/** Asks all questions in parallel, so that one failure does not hold up the others. Never rejects. */
+/** Sends all requests in parallel, so that one failure does not hold up the others. Never rejects. */
 export async function examineSlack(questions: SlackQuestions): Promise<SlackExam> {
   const { botToken, appToken, deletionToken } = questions;
   const timeoutMs = questions.timeoutMs ?? TIMEOUT_MS;
@@ -85,8 +85,8 @@ const Holder = z.object({
   response_metadata: z.object({ scopes: z.array(z.string()).optional() }).optional(),
 });
 
-async function readHolder(client: webApi.WebClient): Promise<Answered<TokenHolder>> {
-  return await answered(async () => {
+async function readHolder(client: webApi.WebClient): Promise<ApiResult<TokenHolder>> {
+  return await tryApi(async () => {
     const read = Holder.parse(await client.auth.test());
     return {
       team: read.team ?? "",
@@ -101,24 +101,24 @@ async function readHolder(client: webApi.WebClient): Promise<Answered<TokenHolde
 }
 
 /** Requests a Socket Mode URL but does NOT connect: Slack would send clicks here instead of to the running bot. */
-async function openConnection(client: webApi.WebClient): Promise<Answered<undefined>> {
-  return await answered(async () => {
+async function openConnection(client: webApi.WebClient): Promise<ApiResult<undefined>> {
+  return await tryApi(async () => {
     await client.apps.connections.open();
     return undefined;
   });
 }
 
-/** Asks for messages up to the first second of 1970, which tests access to the channel without reading anything. */
-async function readChannel(client: webApi.WebClient, channel: string): Promise<Answered<undefined>> {
-  return await answered(async () => {
+/** Requests messages up to the first second of 1970, which tests access to the channel without reading anything. */
+async function readChannel(client: webApi.WebClient, channel: string): Promise<ApiResult<undefined>> {
+  return await tryApi(async () => {
     await client.conversations.history({ channel, latest: "1", limit: 1 });
     return undefined;
   });
 }
 
-async function answered<T>(ask: () => Promise<T>): Promise<Answered<T>> {
+async function tryApi<T>(request: () => Promise<T>): Promise<ApiResult<T>> {
   try {
-    return { value: await ask() };
+    return { value: await request() };
   } catch (error) {
     const failure = sortSlackError(error);
     if (failure.kind === "rate-limited") return { error: "ratelimited", unclear: true };
@@ -137,9 +137,9 @@ function neededScope(error: unknown): string | undefined {
   return needed;
 }
 
-async function tryDirectory<T>(ask: () => Promise<T>): Promise<DirectoryResult<T>> {
+async function tryDirectory<T>(request: () => Promise<T>): Promise<DirectoryResult<T>> {
   try {
-    return { value: await ask() };
+    return { value: await request() };
   } catch (error) {
     return { failure: toFailure(error) };
   }
@@ -148,12 +148,15 @@ async function tryDirectory<T>(ask: () => Promise<T>): Promise<DirectoryResult<T
 /** Limit for parallel calls, because Slack limits calls per minute. */
 const AT_ONCE = 4;
 
-async function eachOf<T>(keys: readonly string[], ask: (key: string) => Promise<T>): Promise<ReadonlyMap<string, T>> {
-  const answers = new Map<string, T>();
+async function eachOf<T>(
+  keys: readonly string[],
+  request: (key: string) => Promise<T>,
+): Promise<ReadonlyMap<string, T>> {
+  const results = new Map<string, T>();
   const rest = [...new Set(keys)];
   const work = async (): Promise<void> => {
-    for (let key = rest.shift(); key !== undefined; key = rest.shift()) answers.set(key, await ask(key));
+    for (let key = rest.shift(); key !== undefined; key = rest.shift()) results.set(key, await request(key));
   };
   await Promise.all(Array.from({ length: AT_ONCE }, work));
-  return answers;
+  return results;
 }

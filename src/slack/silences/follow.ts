@@ -29,7 +29,7 @@ export async function inSilenceTurn<T>({ inTurn }: SilencingBot, work: () => Pro
 
 type Following = { readonly isSender: () => Promise<boolean>; readonly delay: Delay; readonly signal: AbortSignal };
 
-/** Alertmanager announces neither a silence nor its end, so the sending replica asks, until the signal aborts. */
+/** Alertmanager announces neither a silence nor its expiry, so the sending replica polls, until the signal aborts. */
 export async function followSilences(bot: SilencingBot, { isSender, delay, signal }: Following): Promise<void> {
   const { silencer, logger } = bot;
   let trouble: string | undefined;
@@ -55,8 +55,8 @@ export async function followSilences(bot: SilencingBot, { isSender, delay, signa
 }
 
 /**
- * Stores what cards and the channel must show, and returns the firing groups. `listed` is undefined if Alertmanager
- * did not answer. `before` is what the last call returned: a notification may have dropped a silenced alert since.
+ * Stores what cards and the channel must show, and returns the firing groups. `listed` is undefined if Alertmanager did
+ * not respond. `before` is what the last call returned: a notification may have dropped a silenced alert since.
  */
 export async function storeSilences(
   bot: SilencingBot,
@@ -83,7 +83,7 @@ export async function storeSilences(
     await records.put(key, JSON.stringify(next));
     await outbox.note(`alert:${groupKey}`, now);
   }
-  // From the list, so that the channel also hears of a silence whose answer was lost.
+  // Taken from the list, so that a silence is announced even if the response to creating it was lost.
   const made = (listed ?? []).filter((silence) => silence.state === "active" && readAuthor(silence).isOurs);
   for (const silence of made) if (namesOurs(bot, silence, firing)) await announce(bot, { silence });
   return firing;

@@ -14,8 +14,8 @@ export function watchDeliveries(observer: SlackObserver): Deliveries {
   const deliver = async (app: App, event: ReceiverEvent): Promise<void> => {
     const from = performance.now();
     const kind = kindOf(event.body);
-    const ack = async (...answer: Parameters<ReceiverEvent["ack"]>): Promise<void> => {
-      await event.ack(...answer);
+    const ack = async (...args: Parameters<ReceiverEvent["ack"]>): Promise<void> => {
+      await event.ack(...args);
       if (kind !== undefined) observer.acked(kind, (performance.now() - from) / 1000);
     };
     const handling = app.processEvent({ ...event, ack });
@@ -40,7 +40,7 @@ const KINDS: Readonly<Record<string, Interaction>> = {
   event_callback: "event",
 };
 
-/** Says what kind of thing Slack delivered; undefined for those that we do not ask for. */
+/** Says what kind of thing Slack delivered; undefined for those that we do not subscribe to. */
 function kindOf(body: unknown): Interaction | undefined {
   if (typeof body !== "object" || body === null) return undefined;
   if ("command" in body) return "command";

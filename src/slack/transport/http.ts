@@ -7,7 +7,7 @@ import { redact, type Secret } from "../../lib/secret.ts";
 import type { SlackObserver, SlackRefusal } from "../observer.ts";
 import { watchDeliveries } from "./deliveries.ts";
 import {
-  answerStatus,
+  sendStatus,
   type HttpHandler,
   type HttpRequest,
   type HttpResponse,
@@ -28,7 +28,7 @@ const TRY_AGAIN = { "retry-after": "1" };
 
 /**
  * The transport for signed HTTP requests. It replaces Bolt's receiver, which accepts timestamps in the future and
- * replayed requests, throws on a late answer, and ends the process on a body of `null`.
+ * replayed requests, throws on a late response, and crashes the process on a body of `null`.
  */
 export function createHttp(options: HttpOptions): Transport & { readonly handle: HttpHandler } {
   const receiving: Receiving = {
@@ -59,10 +59,10 @@ export function createHttp(options: HttpOptions): Transport & { readonly handle:
     handle: async (request, response) => {
       try {
         if (state === "connected") await receive(receiving, request, response);
-        else answerStatus(response, 503, TRY_AGAIN);
+        else sendStatus(response, 503, TRY_AGAIN);
       } catch (error) {
         options.logger.warn("cannot handle a request from slack", { error: redact(toFailure(error).message) });
-        answerStatus(response, 500);
+        sendStatus(response, 500);
       }
     },
   };
@@ -72,22 +72,22 @@ type Receiving = HttpOptions & { app: App | undefined; readonly verify: VerifyRe
 
 async function receive(receiving: Receiving, request: HttpRequest, response: HttpResponse): Promise<void> {
   const body = await readBody(request, MOST_BYTES);
-  if (body === undefined) return answerStatus(response, 413, { connection: "close" });
+  if (body === undefined) return sendStatus(response, 413, { connection: "close" });
   // Slack checks the certificate with this unsigned request; the rest of it is ignored.
-  if (/(?:^|&)ssl_check=1(?:&|$)/u.test(body)) return answerStatus(response, 200);
+  if (/(?:^|&)ssl_check=1(?:&|$)/u.test(body)) return sendStatus(response, 200);
   const reason = receiving.verify(request, body);
   if (reason !== undefined) {
     receiving.observer.refused(reason);
     receiving.logger.warn("refused a request that could not be verified", { reason });
-    return answerStatus(response, 401);
+    return sendStatus(response, 401);
   }
   receiving.observer.heard();
   const payload = readPayload(body);
-  if (payload === undefined) return answerStatus(response, 400);
-  if (payload["type"] === "url_verification") return answerJson(response, { challenge: payload["challenge"] });
+  if (payload === undefined) return sendStatus(response, 400);
+  if (payload["type"] === "url_verification") return sendJson(response, { challenge: payload["challenge"] });
   if (payload["type"] === "app_rate_limited") {
     receiving.logger.warn("slack holds back events, there are too many");
-    return answerStatus(response, 200);
+    return sendStatus(response, 200);
   }
   await passToBolt(receiving, { request, response, payload });
 }
@@ -99,18 +99,18 @@ async function passToBolt({ app }: Receiving, { request, response, payload }: De
   await app?.processEvent({
     body: payload,
     ...(typeof retryNum === "string" ? { retryNum: Number(retryNum) } : {}),
-    ack: async (answer: unknown) => {
+    ack: async (ackBody: unknown) => {
       if (response.headersSent) return;
-      if (typeof answer === "object" && answer !== null) answerJson(response, answer);
-      else answerStatus(response, 200);
+      if (typeof ackBody === "object" && ackBody !== null) sendJson(response, ackBody);
+      else sendStatus(response, 200);
       await Promise.resolve();
     },
   });
-  // If no listener has acked, answer now instead of letting Slack wait three seconds.
-  answerStatus(response, 404);
+  // If no listener has acked, respond now instead of letting Slack wait three seconds.
+  sendStatus(response, 404);
 }
 
-function answerJson(response: HttpResponse, body: object): void {
+function sendJson(response: HttpResponse, body: object): void {
   response.writeHead(200, { "content-type": "application/json; charset=utf-8" });
   response.end(JSON.stringify(body));
 }

@@ -29,11 +29,11 @@ export type HttpResponse = {
   readonly end: (body?: string) => unknown;
 };
 
-/** Always answers, and never rejects. */
+/** Always responds, and never rejects. */
 export type HttpHandler = (request: HttpRequest, response: HttpResponse) => Promise<void>;
 
-/** Does nothing if an answer has already been sent. */
-export function answerStatus(response: HttpResponse, status: number, headers: Record<string, string> = {}): void {
+/** Does nothing if a response has already been sent. */
+export function sendStatus(response: HttpResponse, status: number, headers: Record<string, string> = {}): void {
   if (response.headersSent) return;
   response.writeHead(status, headers);
   response.end();
@@ -45,12 +45,12 @@ export type LateHandler = {
   readonly become: (handle: HttpHandler) => void;
 };
 
-/** Answers 503 until `become` is called. Slack then retries events, and tells people to try again. */
+/** Responds with 503 until `become` is called. Slack then retries events, and tells people to try again. */
 export function createLateHandler(): LateHandler {
   let real: HttpHandler | undefined;
   return {
     handle: async (request, response) => {
-      if (real === undefined) answerStatus(response, 503, { "retry-after": "1" });
+      if (real === undefined) sendStatus(response, 503, { "retry-after": "1" });
       else await real(request, response);
     },
     become: (handle) => {

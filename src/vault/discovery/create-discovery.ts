@@ -11,7 +11,7 @@ type DiscoveryConfig = Pick<ClusterConfig, "nodes" | "tls" | "discovery" | "kube
 
 type DiscoveryDependencies = DiscoveryWorld & {
   readonly env: Readonly<Record<string, string | undefined>>;
-  /** Raft discovery asks this cluster's active node for the members. */
+  /** Raft discovery queries this cluster's active node for the members. */
   readonly cluster: () => VaultCluster;
 };
 

@@ -56,7 +56,7 @@ export function createDnsDiscovery(
 
 /** If there are IPv4 addresses, only these count: otherwise a dual-stack server would be two nodes. */
 async function lookUpAddresses(question: DnsQuestion, resolver: DnsResolver): Promise<readonly DiscoveredNode[]> {
-  const all = await ask(question, resolver.addresses);
+  const all = await resolveRecords(question, resolver.addresses);
   const family = all.some((each) => each.family === 4) ? 4 : 6;
   const hosts = new Set(all.filter((each) => each.family === family).map(({ address }) => address));
   return [...hosts]
@@ -70,7 +70,7 @@ async function lookUpAddresses(question: DnsQuestion, resolver: DnsResolver): Pr
 
 /** A headless service lists every port of a pod. Only one counts, preferably the configured one. */
 async function lookUpServices(question: DnsQuestion, resolver: DnsResolver): Promise<readonly DiscoveredNode[]> {
-  const records = [...(await ask(question, resolver.services))].sort(
+  const records = [...(await resolveRecords(question, resolver.services))].sort(
     (left, right) =>
       Number(right.port === question.port) - Number(left.port === question.port) ||
       left.priority - right.priority ||
@@ -90,8 +90,8 @@ async function lookUpServices(question: DnsQuestion, resolver: DnsResolver): Pro
 }
 
 /**
- * An SRV answer chooses each host, and with it the name that its certificate must have. An attacker who forges the
- * answer could name their own host, with a valid public certificate, and WOULD GET THE TOKEN.
+ * An SRV response chooses each host, and with it the name that its certificate must have. An attacker who forges the
+ * response could name their own host, with a valid public certificate, and WOULD GET THE TOKEN.
  */
 function refuseForeignHosts(
   hosts: readonly string[],
@@ -123,13 +123,13 @@ function shortNames(hosts: readonly string[]): (host: string) => string {
   return unique ? first : (host) => host;
 }
 
-async function ask<T>({ name, record }: DnsQuestion, question: (name: string) => Promise<readonly T[]>) {
-  const answers = await question(name).catch((error: unknown) => {
+async function resolveRecords<T>({ name, record }: DnsQuestion, question: (name: string) => Promise<readonly T[]>) {
+  const records = await question(name).catch((error: unknown) => {
     const { code = "no answer" } = (error ?? {}) as NodeJS.ErrnoException;
     throw failed(name, record, code);
   });
-  if (answers.length === 0) throw failed(name, record, "ENODATA");
-  return answers;
+  if (records.length === 0) throw failed(name, record, "ENODATA");
+  return records;
 }
 
 function failed(name: string, record: string, code: string): FailureError {

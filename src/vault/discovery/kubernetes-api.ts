@@ -77,7 +77,7 @@ async function watchPods(watch: Watch, { selection, version, listener, signal }:
   });
 }
 
-/** The answer comes from outside, so malformed parts are left out. */
+/** The response comes from outside, so malformed parts are left out. */
 function podsOf(pod: V1Pod): readonly Pod[] {
   const { name, creationTimestamp } = pod.metadata ?? {};
   const { podIP: ip, phase } = pod.status ?? {};

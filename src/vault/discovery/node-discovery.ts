@@ -24,7 +24,7 @@ export type Missing = {
   /** `discovery finds no pod vault-1 in namespace vault` */
   readonly why: string;
   readonly advice: string;
-  /** Its address is a name that still means this node, so it can be asked. Otherwise NO CONNECTION IS MADE. */
+  /** Its address is a name that still means this node, so it can be queried. Otherwise NO CONNECTION IS MADE. */
   readonly hasAddress: boolean;
   /** Its pod exists, but has ended or has no address. */
   readonly hasPod?: true;
@@ -37,13 +37,13 @@ type DiscoveryStatus = {
   readonly lastSuccessAt: Timestamp | undefined;
 };
 
-/** Finds the nodes of one cluster for as long as the program runs. Callers never wait: it always has an answer. */
+/** Finds the nodes of one cluster for as long as the program runs. Callers never wait: it always has a result. */
 export type NodeDiscovery = {
   readonly kind: "dns" | "raft" | "kubernetes";
   /** In a stable order, and empty until the first success. The array stays the same until the nodes change. */
   readonly nodes: () => readonly DiscoveredNode[];
   readonly status: () => DiscoveryStatus;
-  /** A node that is not among `nodes` but may come back under this name, for a run that asks about it meanwhile. */
+  /** A node that is not among `nodes` but may come back under this name, for a run that refers to it meanwhile. */
   readonly recall?: (name: string) => DiscoveredNode | undefined;
   /** Resolves when the first search has ended, which may take as long as a DNS timeout. Never throws. */
   readonly start: () => Promise<void>;
@@ -54,7 +54,7 @@ export type NodeDiscovery = {
 export type DiscoveryWorld = {
   readonly clock: Clock;
   readonly timers: Timers;
-  /** From 0 to 1: jitter, so that many instances do not ask at the same moment. */
+  /** From 0 to 1: jitter, so that many instances do not query at the same moment. */
   readonly chance: () => number;
   readonly logger: Logger;
 };
@@ -131,7 +131,7 @@ export function createHeldNodes({ clock, logger }: { readonly clock: Clock; read
 const FIRST_BACKOFF_MS = 1000;
 const LONGEST_BACKOFF_MS = 30_000;
 
-/** Shortens a pause at random by up to half, so that many instances do not ask at the same moment. */
+/** Shortens a pause at random by up to half, so that many instances do not query at the same moment. */
 export function spread(milliseconds: number, chance: () => number): number {
   return milliseconds * (1 - chance() / 2);
 }

@@ -74,7 +74,7 @@ function ordinalIn(statefulSet: string | undefined, pod: string): number | undef
   return set !== undefined && set === statefulSet ? Number(ordinal) : undefined;
 }
 
-/** The pods that can be asked: not one that has ended or has no address, but one that is not ready or is terminating. */
+/** The pods that can be queried: not one that has terminated or has no address, but one that is not ready or is terminating. */
 export function podsToNodes(pods: readonly Pod[], addressing: PodAddressing): readonly DiscoveredNode[] {
   const running = pods.filter(({ hasEnded }) => hasEnded !== true);
   return running

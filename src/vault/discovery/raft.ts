@@ -27,7 +27,7 @@ const TIMEOUT_MS = 5000;
 /** How often to take over the members that scrapes or the watch have read. That makes no request. */
 const SHARED_REFRESH_MS = 5000;
 
-/** Raft's members (`read`), including dead ones and non-voters. Asks the active node unless a look has just done so. */
+/** Raft's members (`read`), including dead ones and non-voters. Queries the active node unless a poll has just done so. */
 export function createRaftDiscovery(question: RaftQuestion, world: DiscoveryWorld): NodeDiscovery {
   let isShared = false;
   // A run that removes a member goes on naming it.

@@ -38,7 +38,7 @@ export const sysAudit: Endpoint<readonly AuditDevice[]> = {
   path: "sys/audit",
   token: "read",
   pace: { ...PACE.rare, cue: { metric: "audit_*__log_request_count", by: "growth" } },
-  answer: enveloped(
+  response: enveloped(
     z.record(z.string(), z.object({ type: z.string(), local: z.boolean().nullish(), options: Options.nullish() })),
   ).transform((devices) =>
     Object.entries(devices).map(([path, { type, local, options }]) => {
@@ -64,7 +64,7 @@ export const sysAudit: Endpoint<readonly AuditDevice[]> = {
 export const declaredAuditDevices: Endpoint<readonly string[]> = {
   path: "sys/config/state/sanitized",
   token: "read",
-  answer: enveloped(z.object({ audits: z.array(z.object({ path: z.string() })).nullish() })).transform(({ audits }) =>
+  response: enveloped(z.object({ audits: z.array(z.object({ path: z.string() })).nullish() })).transform(({ audits }) =>
     (audits ?? []).map(({ path }) => path),
   ),
 };
@@ -78,12 +78,12 @@ export function auditHash(device: string, value: string): Endpoint<string> {
     path: `sys/audit-hash/${escapePath(device.replace(/\/$/u, ""))}`,
     token: "read",
     question: { input: value },
-    answer: enveloped(z.object({ hash: z.string().startsWith("hmac-sha256:") })).transform(({ hash }) => hash),
+    response: enveloped(z.object({ hash: z.string().startsWith("hmac-sha256:") })).transform(({ hash }) => hash),
   };
 }
 
 /**
- * `DELETE sys/audit/<path>` (`delete`, `sudo`): THE DEVICE'S SALT IS LOST with it. Answers 204 for an unknown path too.
+ * `DELETE sys/audit/<path>` (`delete`, `sudo`): THE DEVICE'S SALT IS LOST with it. Returns 204 for an unknown path too.
  * OpenBao refuses a device that its configuration file declares (400).
  */
 export function auditDeviceRemoval(path: string): Change {

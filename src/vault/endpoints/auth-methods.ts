@@ -34,9 +34,12 @@ function lastExpiry(bundle: string): Timestamp | undefined {
   }
 }
 
-/** `GET auth/<method>/config` (`read`): whom Kubernetes, LDAP, JWT or OIDC auth asks. Vault leaves out its credentials. */
+/**
+ * `GET auth/<method>/config` (`read`): the backend that Kubernetes, LDAP, JWT or OIDC auth queries. Vault leaves out
+ * its credentials.
+ */
 export function authBackend(mount: string): Endpoint<Parsed<typeof AuthBackend>> {
-  return { path: escapePath(`${mount}config`), token: "read", answer: enveloped(AuthBackend) };
+  return { path: escapePath(`${mount}config`), token: "read", response: enveloped(AuthBackend) };
 }
 
 const OfMount = z.object({ mount_accessor: z.string(), counts: z.number() });
@@ -52,5 +55,5 @@ const LockedUsers = z
 export const sysLockedUsers: Endpoint<Parsed<typeof LockedUsers>> = {
   path: "sys/locked-users",
   token: "read",
-  answer: enveloped(LockedUsers),
+  response: enveloped(LockedUsers),
 };

@@ -52,7 +52,7 @@ function keyword(url: string, name: string): string | undefined {
 
 /** `GET <mount>/config/<connection>` (`read`). */
 export function databaseConnection({ mount, connection }: ConnectionName): Endpoint<DatabaseConnection> {
-  return { path: escapePath(`${mount}/config/${connection}`), token: "read", answer: enveloped(DatabaseConnection) };
+  return { path: escapePath(`${mount}/config/${connection}`), token: "read", response: enveloped(DatabaseConnection) };
 }
 
 const StaticRole = z
@@ -61,17 +61,17 @@ const StaticRole = z
 
 /** `GET <mount>/static-roles/<role>` (`read`): the user whose password the role manages, without that password. */
 export function staticRole(mount: string, role: string): Endpoint<Parsed<typeof StaticRole>> {
-  return { path: escapePath(`${mount}/static-roles/${role}`), token: "read", answer: enveloped(StaticRole) };
+  return { path: escapePath(`${mount}/static-roles/${role}`), token: "read", response: enveloped(StaticRole) };
 }
 
-/** `LIST <mount>/config` or `<mount>/static-roles` (`list`). Without any, Vault answers 404 with no error text. */
+/** `LIST <mount>/config` or `<mount>/static-roles` (`list`). Without any, Vault returns 404 with no error text. */
 export function databaseNames(mount: string, kind: "config" | "static-roles"): Endpoint<readonly string[]> {
   return {
     path: escapePath(`${mount}/${kind}`),
     query: { list: "true" },
     token: "read",
     accept: [404],
-    answer: z.union([
+    response: z.union([
       enveloped(z.object({ keys: z.array(z.string()) })).transform(({ keys }) => keys),
       z.object({ errors: z.array(z.never()).max(0) }).transform(() => []),
     ]),
@@ -85,7 +85,7 @@ export function connectionReset({ mount, connection }: ConnectionName): Change {
 
 /**
  * `POST <mount>/rotate-root/<connection>` (`update`): gives the connection's user a password that only Vault knows. It
- * also answers 204 if the URL holds the old password, and Vault is then locked out.
+ * also returns 204 if the URL holds the old password, and Vault is then locked out.
  */
 export function rootCredentialRotation({ mount, connection }: ConnectionName): Change {
   return { method: "POST", path: escapePath(`${mount}/rotate-root/${connection}`) };

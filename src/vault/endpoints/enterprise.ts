@@ -16,7 +16,7 @@ export const licenseStatus: Endpoint<LicenseTimes> = {
   path: "sys/license/status",
   token: "read",
   pace: { ...PACE.setting, cue: "license" },
-  answer: enveloped(z.object({ autoloaded: LicenseTimes })).transform(({ autoloaded }) => autoloaded),
+  response: enveloped(z.object({ autoloaded: LicenseTimes })).transform(({ autoloaded }) => autoloaded),
 };
 
 const HealthLicense = z
@@ -35,7 +35,7 @@ export const healthLicense: Endpoint<HealthLicense> = {
   path: "sys/health",
   token: "none",
   accept: HEALTH_CODES,
-  answer: HealthLicense,
+  response: HealthLicense,
 };
 
 /** A secondary as its primary sees it, or a node of the primary as a secondary sees it. */
@@ -104,10 +104,10 @@ export type Replication = Parsed<typeof Replication>;
 const ReplicationStatus = z.object({ dr: Replication.optional(), performance: Replication.optional() });
 type ReplicationStatus = Parsed<typeof ReplicationStatus>;
 
-/** `GET sys/replication/status`. Vault without Enterprise says only `mode: disabled`; OpenBao answers 404. */
+/** `GET sys/replication/status`. Vault without Enterprise says only `mode: disabled`; OpenBao returns 404. */
 export const replicationStatus: Endpoint<ReplicationStatus> = {
   path: "sys/replication/status",
   token: "none",
   pace: PACE.state,
-  answer: enveloped(ReplicationStatus),
+  response: enveloped(ReplicationStatus),
 };

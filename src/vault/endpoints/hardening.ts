@@ -28,7 +28,7 @@ export type SecuritySettings = Parsed<typeof SecuritySettings>;
 export const securitySettings: Endpoint<SecuritySettings> = {
   path: "sys/config/state/sanitized",
   token: "read",
-  answer: enveloped(SecuritySettings),
+  response: enveloped(SecuritySettings),
 };
 
 /** `GET sys/policies/acl/<name>` (`read`): the HCL or JSON as it was written; empty for `root`. */
@@ -36,6 +36,6 @@ export function policySource(name: string): Endpoint<string> {
   return {
     path: `sys/policies/acl/${escapePath(name)}`,
     token: "read",
-    answer: enveloped(z.object({ policy: z.string() })).transform(({ policy }) => policy),
+    response: enveloped(z.object({ policy: z.string() })).transform(({ policy }) => policy),
   };
 }

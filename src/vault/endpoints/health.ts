@@ -1,14 +1,15 @@
 import { z } from "zod";
 import type { FailureError } from "../../lib/failure.ts";
-import { callFailure, parseAnswer, type CallOptions, type VaultTransport } from "../call.ts";
+import { callFailure, parseResponse, type CallOptions, type VaultTransport } from "../call.ts";
 import { camel, enveloped, PACE, type Change, type Endpoint, type Parsed } from "../endpoint.ts";
 
 /**
- * The status codes besides 200 that `sys/health` answers with, always with the same body. Vault 1.19 added 474 and 530.
+ * The status codes besides 200 that `sys/health` responds with, always with the same body. Vault 1.19 added 474 and
+ * 530.
  */
 export const HEALTH_CODES = [429, 472, 473, 474, 501, 503, 530] as const;
 
-const HealthAnswer = z.object({
+const HealthResponse = z.object({
   initialized: z.boolean(),
   sealed: z.boolean(),
   standby: z.boolean(),
@@ -68,7 +69,7 @@ export function isDrSecondary(health: SysHealth | undefined): boolean {
 }
 
 /**
- * `GET sys/health`: each node answers for itself, in every state. A 429 without a health body is a quota, and throws.
+ * `GET sys/health`: each node responds for itself, in every state. A 429 without a health body is a quota, and throws.
  */
 export async function readSysHealth(transport: VaultTransport, options: CallOptions = {}): Promise<SysHealth> {
   const response = await transport.request({
@@ -78,28 +79,28 @@ export async function readSysHealth(transport: VaultTransport, options: CallOpti
     token: "none",
     accept: HEALTH_CODES,
   });
-  const answer = parseAnswer(transport, "sys/health", HealthAnswer, response);
+  const parsed = parseResponse(transport, "sys/health", HealthResponse, response);
   return {
     statusCode: response.statusCode,
-    initialized: answer.initialized,
-    sealed: answer.sealed,
-    standby: answer.standby,
-    serverTimeSeconds: answer.server_time_utc,
-    version: answer.version,
-    clusterName: answer.cluster_name,
-    clusterId: answer.cluster_id,
-    removedFromCluster: answer.removed_from_cluster,
-    haConnectionHealthy: answer.ha_connection_healthy,
-    heartbeatAgeMs: answer.last_request_forwarding_heartbeat_ms,
-    performanceStandby: answer.performance_standby,
-    enterprise: answer.enterprise ?? answer.version.includes("+ent"),
-    replicationDrMode: answer.replication_dr_mode,
-    replicationPerformanceMode: answer.replication_performance_mode,
+    initialized: parsed.initialized,
+    sealed: parsed.sealed,
+    standby: parsed.standby,
+    serverTimeSeconds: parsed.server_time_utc,
+    version: parsed.version,
+    clusterName: parsed.cluster_name,
+    clusterId: parsed.cluster_id,
+    removedFromCluster: parsed.removed_from_cluster,
+    haConnectionHealthy: parsed.ha_connection_healthy,
+    heartbeatAgeMs: parsed.last_request_forwarding_heartbeat_ms,
+    performanceStandby: parsed.performance_standby,
+    enterprise: parsed.enterprise ?? parsed.version.includes("+ent"),
+    replicationDrMode: parsed.replication_dr_mode,
+    replicationPerformanceMode: parsed.replication_performance_mode,
     hasVaultOnlyKeys: [
-      answer.performance_standby,
-      answer.enterprise,
-      answer.clock_skew_ms,
-      answer.echo_duration_ms,
+      parsed.performance_standby,
+      parsed.enterprise,
+      parsed.clock_skew_ms,
+      parsed.echo_duration_ms,
     ].some((value) => value !== undefined),
   };
 }
@@ -107,7 +108,7 @@ export async function readSysHealth(transport: VaultTransport, options: CallOpti
 /** Go's zero time, which a node that is not active sends as its `active_time`. */
 const NEVER = "0001-01-01T00:00:00Z";
 
-const LeaderAnswer = z.object({
+const LeaderResponse = z.object({
   ha_enabled: z.boolean(),
   is_self: z.boolean().default(false),
   active_time: z.string().default(""),
@@ -123,7 +124,7 @@ export type SysLeader = {
   readonly haEnabled: boolean;
   /** This node is active. Without high availability, that is whenever it is unsealed. */
   readonly isSelf: boolean;
-  /** It is the only configured address and a standby, and a leader has just answered through it. */
+  /** It is the only configured address and a standby, and a leader has just responded through it. */
   readonly forwards?: true;
   /** When this node became active, as valid RFC 3339; undefined if it is not active. */
   readonly activeTime: string | undefined;
@@ -138,8 +139,8 @@ export type SysLeader = {
 };
 
 /**
- * `GET sys/leader`: each node answers for itself; a sealed one throws `sealed`. Without high availability the answer is
- * just `ha_enabled: false`, sealed or not, so `sys/health` is read to see whether the node serves.
+ * `GET sys/leader`: each node responds for itself; a sealed one throws `sealed`. Without high availability the response
+ * is just `ha_enabled: false`, sealed or not, so `sys/health` is read to see whether the node serves.
  */
 export async function readSysLeader(
   transport: VaultTransport,
@@ -147,17 +148,17 @@ export async function readSysLeader(
   seen: SeenServing = { since: undefined },
 ): Promise<SysLeader> {
   const response = await transport.request({ ...options, method: "GET", path: "sys/leader", token: "none" });
-  const answer = parseAnswer(transport, "sys/leader", LeaderAnswer, response);
-  const alone = answer.ha_enabled ? undefined : await readStandaloneLeader(transport, options, seen);
+  const parsed = parseResponse(transport, "sys/leader", LeaderResponse, response);
+  const alone = parsed.ha_enabled ? undefined : await readStandaloneLeader(transport, options, seen);
   return {
-    haEnabled: answer.ha_enabled,
-    isSelf: alone?.serves ?? answer.is_self,
+    haEnabled: parsed.ha_enabled,
+    isSelf: alone?.serves ?? parsed.is_self,
     seenActiveTime: alone?.since,
-    activeTime: isTime(answer.active_time) ? answer.active_time : undefined,
-    leaderAddress: answer.leader_address,
-    leaderClusterAddress: answer.leader_cluster_address,
-    raftCommittedIndex: answer.raft_committed_index,
-    raftAppliedIndex: answer.raft_applied_index,
+    activeTime: isTime(parsed.active_time) ? parsed.active_time : undefined,
+    leaderAddress: parsed.leader_address,
+    leaderClusterAddress: parsed.leader_cluster_address,
+    raftCommittedIndex: parsed.raft_committed_index,
+    raftAppliedIndex: parsed.raft_applied_index,
   };
 }
 
@@ -201,11 +202,11 @@ export const sysHaStatus: Endpoint<readonly HaNode[]> = {
   path: "sys/ha-status",
   token: "read",
   pace: PACE.state,
-  answer: enveloped(z.object({ nodes: z.array(HaNode) })).transform(({ nodes }) => nodes),
+  response: enveloped(z.object({ nodes: z.array(HaNode) })).transform(({ nodes }) => nodes),
 };
 
 /**
- * `PUT sys/step-down` (`update`, `sudo`; a standby forwards it). Answers 204 even if nothing happened, and the same
+ * `PUT sys/step-down` (`update`, `sudo`; a standby forwards it). Returns 204 even if nothing happened, and the same
  * node may lead again after 10 s: the caller must read `sys/leader` to see which node leads, and since when.
  */
 export const leaderStepDown: Change = { method: "PUT", path: "sys/step-down" };
@@ -218,8 +219,8 @@ export const forwardedCall: Endpoint<true> = {
   path: "sys/step-down",
   token: "none",
   accept: [405],
-  answer: z.object({ errors: z.array(z.string()) }).transform(() => true as const),
+  response: z.object({ errors: z.array(z.string()) }).transform(() => true as const),
 };
 
-/** A node refuses this GET with 405 before it touches its storage, so the answer proves only that its process runs. */
+/** A node refuses this GET with 405 before it touches its storage, so the response proves only that its process runs. */
 export const storageFreeCall: Endpoint<true> = { ...forwardedCall, path: "sys/unseal" };

@@ -12,14 +12,14 @@ export const policyNames: Endpoint<readonly string[]> = {
   path: "sys/policies/acl",
   query: { list: "true" },
   token: "read",
-  answer: Keys,
+  response: Keys,
 };
 
 /** `GET sys/internal/counters/entities` (`read`): a number, where listing the entities would send all their aliases. */
 export const entityCount: Endpoint<number> = {
   path: "sys/internal/counters/entities",
   token: "read",
-  answer: enveloped(z.object({ counters: z.object({ entities: z.object({ total: z.number() }) }) })).transform(
+  response: enveloped(z.object({ counters: z.object({ entities: z.object({ total: z.number() }) }) })).transform(
     ({ counters }) => counters.entities.total,
   ),
 };
@@ -29,7 +29,7 @@ export const versionHistory: Endpoint<readonly string[]> = {
   path: "sys/version-history",
   query: { list: "true" },
   token: "read",
-  answer: Keys,
+  response: Keys,
 };
 
 const SecretMetadata = z.object({
@@ -42,7 +42,7 @@ const SecretMetadata = z.object({
 
 /** `GET <mount>/metadata/<path>` (`read`) of KV version 2: a secret's versions, never a value. */
 export function secretMetadata(canary: Canary): Endpoint<z.infer<typeof SecretMetadata>> {
-  return { path: escapePath(metadataPath(canary)), token: "read", answer: enveloped(SecretMetadata) };
+  return { path: escapePath(metadataPath(canary)), token: "read", response: enveloped(SecretMetadata) };
 }
 
 export function metadataPath({ mount, path }: Canary): string {

@@ -14,13 +14,14 @@ const KeyStatus = z
 type KeyStatus = Parsed<typeof KeyStatus>;
 
 /**
- * `GET sys/key-status` (`read`): the key that encrypts storage. Ask the active node: a standby counts only its own use.
+ * `GET sys/key-status` (`read`): the key that encrypts storage. Query the active node: a standby counts only its own
+ * use.
  */
 export const sysKeyStatus: Endpoint<KeyStatus> = {
   path: "sys/key-status",
   token: "read",
   pace: PACE.rare,
-  answer: enveloped(KeyStatus),
+  response: enveloped(KeyStatus),
 };
 
 /**
@@ -38,8 +39,8 @@ const CeremonyStatus = z.object({
 });
 export type CeremonyStatus = Parsed<typeof CeremonyStatus>;
 
-/** Only OpenBao's newer paths answer in an envelope. */
-const CeremonyAnswer = z.union([enveloped(CeremonyStatus), CeremonyStatus]);
+/** Only OpenBao's newer paths respond in an envelope. */
+const CeremonyResponse = z.union([enveloped(CeremonyStatus), CeremonyStatus]);
 
 /** `GET sys/generate-root-token/attempt` (OpenBao ≥ 2.6, `read`): whether a root token is being generated. */
 export const rootTokenGenerationStatus = ceremony("sys/generate-root-token/attempt", "read");
@@ -56,14 +57,14 @@ export type RootAttempt = Parsed<typeof RootAttempt>;
 
 /** The same two paths, read for which ceremony it is. A server's configuration can open the older one to all. */
 export const rootAttempt = {
-  withoutToken: { path: rootGenerationStatus.path, token: "none", answer: RootAttempt },
-  vault: { path: rootGenerationStatus.path, token: "read", answer: RootAttempt },
-  openbao: { path: rootTokenGenerationStatus.path, token: "read", answer: enveloped(RootAttempt) },
+  withoutToken: { path: rootGenerationStatus.path, token: "none", response: RootAttempt },
+  vault: { path: rootGenerationStatus.path, token: "read", response: RootAttempt },
+  openbao: { path: rootTokenGenerationStatus.path, token: "read", response: enveloped(RootAttempt) },
 } as const satisfies Record<string, Endpoint<RootAttempt>>;
 
 /**
- * `GET sys/rotate/root/init` (OpenBao, `read`): whether the key shares are being replaced. Ask the active node: a
- * standby answers from its own memory, where there never is a ceremony.
+ * `GET sys/rotate/root/init` (OpenBao, `read`): whether the key shares are being replaced. Query the active node: a
+ * standby responds from its own memory, where there never is a ceremony.
  */
 export const rootRotationStatus = ceremony("sys/rotate/root/init", "read");
 
@@ -79,5 +80,5 @@ export const recoveryRotationStatus = ceremony("sys/rotate/recovery/init", "read
 export const recoveryRekeyStatus = ceremony("sys/rekey-recovery-key/init", "none");
 
 function ceremony(path: string, token: Endpoint<CeremonyStatus>["token"]): Endpoint<CeremonyStatus> {
-  return { path, token, answer: CeremonyAnswer };
+  return { path, token, response: CeremonyResponse };
 }

@@ -9,13 +9,13 @@ import {
   type StreamedEndpoint,
 } from "../endpoint.ts";
 
-/** More than ten million leases. The answer is streamed, so this limit only stops one that never ends. */
+/** More than ten million leases. The response is streamed, so this limit only stops one that never ends. */
 const MAX_LIST_BYTES = 1024 * 1024 * 1024;
 
 /**
  * `LIST sys/leases/lookup/<prefix>` (`list`, `sudo`): one level, unpaginated; names that end in a slash are prefixes.
- * No lease there is `not-found`. EXPENSIVE: storage walks every lease below the prefix, and the whole answer is hashed
- * into the audit log.
+ * No lease there is `not-found`. EXPENSIVE: storage walks every lease below the prefix, and the whole response is
+ * hashed into the audit log.
  */
 export function leasesLookup(prefix: string): StreamedEndpoint {
   return {
@@ -48,7 +48,7 @@ export type Lease = Parsed<typeof Lease>;
  * that has ended or never existed is `not-found`.
  */
 export function leaseById(leaseId: string): Endpoint<Lease> {
-  return { path: "sys/leases/lookup", token: "read", question: { lease_id: leaseId }, answer: enveloped(Lease) };
+  return { path: "sys/leases/lookup", token: "read", question: { lease_id: leaseId }, response: enveloped(Lease) };
 }
 
 const IrrevocableLeases = z
@@ -58,35 +58,36 @@ const IrrevocableLeases = z
 /** Leases that Vault gave up revoking: their credentials still work in some backend. */
 export type IrrevocableLeases = Parsed<typeof IrrevocableLeases>;
 
-/** `GET sys/leases/count?type=irrevocable` (`read`): cheap, answered from memory. Any other type is a 404. */
+/** `GET sys/leases/count?type=irrevocable` (`read`): cheap, served from memory. Any other type is a 404. */
 export const irrevocableLeases: Endpoint<IrrevocableLeases> = {
   path: "sys/leases/count",
   query: { type: "irrevocable" },
   token: "read",
   pace: { ...PACE.rare, cue: { metric: "expire_num_irrevocable_leases", by: "value" } },
-  answer: enveloped(IrrevocableLeases),
+  response: enveloped(IrrevocableLeases),
 };
 
-/** `GET sys/leases?type=irrevocable` (`read`, `sudo`): cheap, answered from memory. 100 ids are enough for examples. */
+/** `GET sys/leases?type=irrevocable` (`read`, `sudo`): cheap, served from memory. 100 ids are enough for examples. */
 export const irrevocableLeaseIds: Endpoint<readonly string[]> = {
   path: "sys/leases",
   query: { type: "irrevocable", limit: "100" },
   token: "read",
-  answer: enveloped(z.object({ leases: z.array(z.object({ lease_id: z.string() })).nullish() })).transform(
+  response: enveloped(z.object({ leases: z.array(z.object({ lease_id: z.string() })).nullish() })).transform(
     ({ leases }) => (leases ?? []).map(({ lease_id: id }) => id),
   ),
 };
 
 /**
- * OpenBao 2.7.2 rewrites every lease before it answers (about 80 a second on a slow disk), and goes on after the caller
- * has left. After its own request timeout of 90 s no answer will come; then only the list of leases shows the result.
+ * OpenBao 2.7.2 rewrites every lease before it responds (about 80 a second on a slow disk), and goes on after the
+ * caller has left. After its own request timeout of 90 s no response will come; then only the list of leases shows the
+ * result.
  */
 const QUEUE_MS = 90_000;
 
 /**
- * `PUT sys/leases/revoke-prefix/<prefix>` (`update`, `sudo`): answers 202 and revokes in the background. Without
- * `sync: false`, Vault would revoke one lease after another within the request and stop at the first failure. OpenBao
- * refuses a trailing slash; without it the same leases are meant.
+ * `PUT sys/leases/revoke-prefix/<prefix>` (`update`, `sudo`): returns 202 and revokes in the background. Without `sync:
+ * false`, Vault would revoke one lease after another within the request and stop at the first failure. OpenBao refuses
+ * a trailing slash; without it the same leases are meant.
  */
 export function prefixRevocation(prefix: string): Change {
   const path = `sys/leases/revoke-prefix/${escapePath(prefix.replace(/\/+$/u, ""))}`;
@@ -106,12 +107,14 @@ export const irrevocableLeaseList: Endpoint<readonly IrrevocableLease[]> = {
   query: { type: "irrevocable" },
   token: "read",
   maxBytes: 16 * 1024 * 1024,
-  answer: enveloped(z.object({ leases: z.array(IrrevocableLease).nullish() })).transform(({ leases }) => leases ?? []),
+  response: enveloped(z.object({ leases: z.array(IrrevocableLease).nullish() })).transform(
+    ({ leases }) => leases ?? [],
+  ),
 };
 
 /**
  * `PUT sys/leases/revoke` (`update`): waits for the backend, at most as long as the server's own request timeout. The
- * backend's refusal is a 400, and a lease that is gone is answered well. With `sync: false` both products answer 202
+ * backend's refusal is a 400, and revoking a lease that is gone succeeds. With `sync: false` both products return 202
  * and leave an irrevocable lease as it is.
  */
 export function leaseRevocation(leaseId: string): Change {

@@ -42,11 +42,11 @@ export const sysAuthMethods = mountTable("sys/auth", "auth/");
 export const pacedMountTables = [sysMounts, sysAuthMethods].map((table) => ({ ...table, pace: PACE.state }));
 
 function mountTable(path: string, prefix: string): Endpoint<readonly Mount[]> {
-  // Vault repeats the table at the top of the answer, but there it is mixed with keys that are not mounts.
-  const answer = enveloped(z.record(z.string(), MountEntry)).transform((table) =>
+  // Vault repeats the table at the top of the response, but there it is mixed with keys that are not mounts.
+  const response = enveloped(z.record(z.string(), MountEntry)).transform((table) =>
     Object.entries(table).map(([mount, entry]) => ({ path: `${prefix}${mount}`, ...entry })),
   );
-  return { path, token: "read", answer };
+  return { path, token: "read", response };
 }
 
 export const MOUNTS_POLICY = withChildNamespaces([
@@ -61,10 +61,10 @@ export async function readMounts(node: VaultNode, namespace: string, call: CallO
 }
 
 /**
- * Asks a mount's plugin for help on a path that it does not have. Any valid token may do that, and it touches neither
- * storage nor the plugin's backend. A plugin that runs answers 404, or 200 if it takes every path.
+ * Queries a mount's plugin for help on a path that it does not have. Any valid token may do that, and it touches
+ * neither storage nor the plugin's backend. A plugin that runs returns 404, or 200 if it takes every path.
  */
 export function mountHelp(mount: string): Endpoint<unknown> {
   const path = escapePath(`${mount}sealwatch-probe`);
-  return { path, query: { help: "1" }, token: "read", pace: PACE.state, answer: z.object({ help: z.string() }) };
+  return { path, query: { help: "1" }, token: "read", pace: PACE.state, response: z.object({ help: z.string() }) };
 }

@@ -28,7 +28,7 @@ export const childNamespaces: Endpoint<readonly string[]> = {
   query: { list: "true" },
   token: "read",
   pace: PACE.state,
-  answer: enveloped(z.object({ keys: z.array(z.string()).default([]) })).transform(({ keys }) => keys),
+  response: enveloped(z.object({ keys: z.array(z.string()).default([]) })).transform(({ keys }) => keys),
 };
 
 export const LIST_NAMESPACES: PolicyRule = { path: "sys/namespaces/", capabilities: ["list"], isOptional: true };
@@ -56,7 +56,7 @@ export async function isUnsealedNamespace(node: Reader, path: string, call: Call
   );
 }
 
-/** False for Vault's community edition, which would only write a denied request to its audit log if it were asked. */
+/** False for Vault's community edition, which would only write a denied request to its audit log if it were queried. */
 export async function supportsNamespaces(node: Reader, call: CallOptions): Promise<boolean> {
   const { hasVaultOnlyKeys, enterprise } = await node.health(call);
   return enterprise || !hasVaultOnlyKeys;
@@ -66,7 +66,7 @@ export async function supportsNamespaces(node: Reader, call: CallOptions): Promi
 export const ownNamespace: Endpoint<string> = {
   path: "auth/token/lookup-self",
   token: "read",
-  answer: enveloped(z.object({ namespace_path: z.string().default("") })).transform((own) =>
+  response: enveloped(z.object({ namespace_path: z.string().default("") })).transform((own) =>
     namespacePath(own.namespace_path),
   ),
 };
@@ -77,7 +77,7 @@ export function policyPrefix(token: string, request: string): string | undefined
 }
 
 /**
- * Paths below `sys/` that exist only in the root namespace. With a namespace header, OpenBao answers 400 (its
+ * Paths below `sys/` that exist only in the root namespace. With a namespace header, OpenBao returns 400 (its
  * `restrictedSysAPIs`) and Vault Enterprise refuses them too (its "restricted endpoints"). Those from `health` on are
  * about the whole server.
  */

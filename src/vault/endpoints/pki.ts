@@ -24,7 +24,7 @@ export function pkiPolicy(mount: string): readonly PolicyRule[] {
 }
 
 function read<T>(path: string, data: z.ZodType<T>): Endpoint<T> {
-  return { path: escapePath(path), token: "read", pace: PACE.state, answer: enveloped(data) };
+  return { path: escapePath(path), token: "read", pace: PACE.state, response: enveloped(data) };
 }
 
 const LIST = { query: { list: "true" } };

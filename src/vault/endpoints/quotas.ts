@@ -14,14 +14,14 @@ const RateLimitQuota = z
   }));
 export type RateLimitQuota = Parsed<typeof RateLimitQuota>;
 
-/** `LIST sys/quotas/rate-limit` (`list`): the quotas' names. Without any, Vault answers 404 with no error text. */
+/** `LIST sys/quotas/rate-limit` (`list`): the quotas' names. Without any, Vault returns 404 with no error text. */
 export const rateLimitQuotas: Endpoint<readonly string[]> = {
   path: "sys/quotas/rate-limit",
   query: { list: "true" },
   token: "read",
   pace: { ...PACE.setting, cue: { metric: "quota_rate_limit_violation", by: "growth" } },
   accept: [404],
-  answer: z.union([
+  response: z.union([
     enveloped(z.object({ keys: z.array(z.string()) })).transform(({ keys }) => keys),
     z.object({ errors: z.array(z.never()).max(0) }).transform(() => []),
   ]),
@@ -29,7 +29,7 @@ export const rateLimitQuotas: Endpoint<readonly string[]> = {
 
 /** `GET sys/quotas/rate-limit/<name>` (`read`). */
 export function rateLimitQuota(name: string): Endpoint<RateLimitQuota> {
-  return { path: pathOf(name), token: "read", answer: enveloped(RateLimitQuota) };
+  return { path: pathOf(name), token: "read", response: enveloped(RateLimitQuota) };
 }
 
 /** `GET sys/quotas/config` (`read`): the paths that no quota limits. */
@@ -37,7 +37,7 @@ export const exemptPaths: Endpoint<readonly string[]> = {
   path: "sys/quotas/config",
   token: "read",
   pace: PACE.rare,
-  answer: enveloped(z.object({ rate_limit_exempt_paths: z.array(z.string()).nullish() })).transform(
+  response: enveloped(z.object({ rate_limit_exempt_paths: z.array(z.string()).nullish() })).transform(
     (config) => config.rate_limit_exempt_paths ?? [],
   ),
 };
@@ -47,7 +47,7 @@ export function quotaUpdate(name: string, { rate, intervalSeconds, path }: RateL
   return { method: "POST", path: pathOf(name), body: { rate, interval: `${intervalSeconds}s`, path } };
 }
 
-/** `DELETE sys/quotas/rate-limit/<name>` (`delete`): answers 204 for an unknown name too. */
+/** `DELETE sys/quotas/rate-limit/<name>` (`delete`): returns 204 for an unknown name too. */
 export function quotaDeletion(name: string): Change {
   return { method: "DELETE", path: pathOf(name) };
 }

@@ -33,13 +33,13 @@ const RaftConfiguration = z.object({ index: z.number(), servers: z.array(RaftSer
 export type RaftConfiguration = Parsed<typeof RaftConfiguration>;
 
 /**
- * `GET sys/storage/raft/configuration` (`read`): all members, dead ones too. Ask the active node: a standby may lag.
+ * `GET sys/storage/raft/configuration` (`read`): all members, dead ones too. Query the active node: a standby may lag.
  */
 export const raftConfiguration: Endpoint<RaftConfiguration> = {
   path: "sys/storage/raft/configuration",
   token: "read",
   pace: { ...PACE.rare, cue: "members", ...WITHOUT_RAFT },
-  answer: enveloped(z.object({ config: RaftConfiguration }).transform(({ config }) => config)),
+  response: enveloped(z.object({ config: RaftConfiguration }).transform(({ config }) => config)),
 };
 
 const AutopilotServer = z
@@ -90,11 +90,11 @@ export const autopilotState: Endpoint<AutopilotState> = {
   path: "sys/storage/raft/autopilot/state",
   token: "read",
   pace: { ...PACE.state, ...WITHOUT_RAFT },
-  answer: enveloped(AutopilotState),
+  response: enveloped(AutopilotState),
 };
 
 /**
- * `POST sys/storage/raft/remove-peer` (`update`). VAULT CHECKS NO QUORUM, and answers 204 for an unknown id too. The
+ * `POST sys/storage/raft/remove-peer` (`update`). VAULT CHECKS NO QUORUM, and returns 204 for an unknown id too. The
  * caller must prove first that the removal is safe, and read the configuration afterwards to see whether it happened.
  */
 export function peerRemoval(nodeId: string): Change {
@@ -133,7 +133,7 @@ export const raftSnapshot: StreamedEndpoint = {
   maxBytes: Number.MAX_SAFE_INTEGER,
 };
 
-/** The first line lets `doctor` ask whether the second is there. */
+/** The first rule lets `doctor` check whether the token has the second. */
 export const SNAPSHOT_POLICY: readonly PolicyRule[] = [
   { path: "sys/capabilities-self", capabilities: ["update"] },
   { path: raftSnapshot.path, capabilities: ["read"] },
@@ -165,6 +165,6 @@ export function snapshotAutoStatus(name: string): Endpoint<SnapshotAutoStatus> {
   return {
     path: SNAPSHOT_AUTO_STATUS + encodeURIComponent(name),
     token: "read",
-    answer: enveloped(SnapshotAutoStatus),
+    response: enveloped(SnapshotAutoStatus),
   };
 }

@@ -30,8 +30,12 @@ const SysSealStatus = z
 /** With auto-unseal, `threshold` and `shares` describe the recovery keys, which cannot unseal anything. */
 export type SysSealStatus = Parsed<typeof SysSealStatus>;
 
-/** `GET sys/seal-status`: each node answers for itself, even when sealed or uninitialized. */
-export const sysSealStatus: Endpoint<SysSealStatus> = { path: "sys/seal-status", token: "none", answer: SysSealStatus };
+/** `GET sys/seal-status`: each node responds for itself, even when sealed or uninitialized. */
+export const sysSealStatus: Endpoint<SysSealStatus> = {
+  path: "sys/seal-status",
+  token: "none",
+  response: SysSealStatus,
+};
 
 const SealBackendStatus = z
   .object({
@@ -53,7 +57,7 @@ export type SealBackendStatus = Parsed<typeof SealBackendStatus>;
 export const sealBackendStatus: Endpoint<SealBackendStatus> = {
   path: "sys/seal-backend-status",
   token: "none",
-  answer: SealBackendStatus,
+  response: SealBackendStatus,
 };
 
 /** A busy node needs a second to seal, because it first writes out what it holds. */
@@ -65,9 +69,9 @@ const PAUSE_MS = 200;
 
 /**
  * `PUT sys/seal` (`update`, `sudo`) seals this very node: it is never forwarded. Vault accepts it on the active node
- * only, OpenBao ≥ 2.5 on standbys too. A sealed node answers 204.
+ * only, OpenBao ≥ 2.5 on standbys too. A sealed node returns 204.
  *
- * OpenBao answers 500 and does nothing while a standby does not yet know a token that was just made ("invalid request",
+ * OpenBao returns 500 and does nothing while a standby does not yet know a token that was just made ("invalid request",
  * about 100 ms; such a token can also get a 403), and while a node is losing its leadership ("internal error", about a
  * second). Sealing twice does no harm, so this retries for up to 3 s.
  */

@@ -36,7 +36,7 @@ export type ServerSettings = Parsed<typeof ServerSettings>;
 export const sysConfigState: Endpoint<ServerSettings> = {
   path: "sys/config/state/sanitized",
   token: "read",
-  answer: enveloped(ServerSettings),
+  response: enveloped(ServerSettings),
 };
 
 /** The client's address is left out on purpose. */
@@ -55,7 +55,7 @@ export type InFlightRequest = Parsed<typeof InFlightRequest>;
 export const sysInFlightReq: Endpoint<readonly InFlightRequest[]> = {
   path: "sys/in-flight-req",
   token: "read",
-  answer: z.record(z.string(), InFlightRequest).transform((requests) => Object.values(requests)),
+  response: z.record(z.string(), InFlightRequest).transform((requests) => Object.values(requests)),
 };
 
 /** Guest time is left out: `user` includes it. */
@@ -143,12 +143,12 @@ const HostInfo = z
 /** A part that the server could not read is undefined. */
 export type HostInfo = Parsed<typeof HostInfo>;
 
-/** `GET sys/host-info` (`read`): the machine of this very node. A sealed node answers 503. */
+/** `GET sys/host-info` (`read`): the machine of this very node. A sealed node returns 503. */
 export const sysHostInfo: Endpoint<HostInfo> = {
   path: "sys/host-info",
   token: "read",
   pace: PACE.state,
-  answer: enveloped(HostInfo),
+  response: enveloped(HostInfo),
 };
 
 /**

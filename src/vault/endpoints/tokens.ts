@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { FailureError } from "../../lib/failure.ts";
 import type { PolicyRule } from "../../lib/vault-policy.ts";
-import { parseAnswer, type CallOptions, type VaultTransport } from "../call.ts";
+import { parseResponse, type CallOptions, type VaultTransport } from "../call.ts";
 import { enveloped, parseGoTime, PACE, type Change, type Endpoint, type Parsed } from "../endpoint.ts";
 import { isAdministrative, isRootOnly, namespacePath } from "./namespaces.ts";
 
@@ -32,14 +32,14 @@ const OwnToken = z
 export type OwnToken = Parsed<typeof OwnToken>;
 
 /**
- * `GET auth/token/lookup-self` (`read`, in the `default` policy): the token for reading. Safe to grant to any token,
- * cheap, and written to the audit devices before Vault answers.
+ * `GET auth/token/lookup-self` (`read`, in the `default` policy): the read token. Safe to grant to any token, cheap,
+ * and written to the audit devices before Vault responds.
  */
 export const tokenLookupSelf: Endpoint<OwnToken> = {
   path: "auth/token/lookup-self",
   token: "read",
   pace: PACE.state,
-  answer: enveloped(OwnToken),
+  response: enveloped(OwnToken),
 };
 
 const OwnOrigin = z.object({
@@ -51,11 +51,11 @@ const OwnOrigin = z.object({
 });
 type OwnOrigin = Parsed<typeof OwnOrigin>;
 
-/** The same path, read for what would revoke the token for reading. Compare the answer, but never show it. */
+/** The same path, read for what would revoke the read token. Compare the response, but never show it. */
 export const ownOrigin: Endpoint<OwnOrigin> = {
   path: "auth/token/lookup-self",
   token: "read",
-  answer: enveloped(OwnOrigin),
+  response: enveloped(OwnOrigin),
 };
 
 const OwnNames = z.object({ accessor: z.string().default(""), policies: z.array(z.string()).default([]) });
@@ -64,14 +64,14 @@ const OwnNames = z.object({ accessor: z.string().default(""), policies: z.array(
 export const ownNames: Endpoint<Parsed<typeof OwnNames>> = {
   path: "auth/token/lookup-self",
   token: "read",
-  answer: enveloped(OwnNames),
+  response: enveloped(OwnNames),
 };
 
 /** `GET sys/internal/ui/mounts`: any valid token may read it, whatever its policies. */
 export const anyValidToken: Endpoint<unknown> = {
   path: "sys/internal/ui/mounts",
   token: "read",
-  answer: enveloped(z.object({ secret: z.object({}) })),
+  response: enveloped(z.object({ secret: z.object({}) })),
 };
 
 /** What a token may do, by path: `["update"]`, `["deny"]`, `["root"]` … */
@@ -79,17 +79,17 @@ export type Capabilities = Readonly<Record<string, readonly string[]>>;
 const Capabilities = enveloped(z.record(z.string(), z.array(z.string())));
 
 /**
- * `POST sys/capabilities-self` (`update`, in the `default` policy): what the token for reading may do on these paths,
- * in its own namespace or the given one. To ask about a list, end the path with a slash.
+ * `POST sys/capabilities-self` (`update`, in the `default` policy): what the read token may do on these paths, in its
+ * own namespace or the given one. To check a list, end the path with a slash.
  */
 export function ownCapabilities(paths: readonly string[], namespace?: string): Endpoint<Capabilities> {
   const where = namespace === undefined ? {} : { namespace };
-  return { path: "sys/capabilities-self", token: "read", question: { paths }, ...where, answer: Capabilities };
+  return { path: "sys/capabilities-self", token: "read", question: { paths }, ...where, response: Capabilities };
 }
 
 /**
- * The same for the token for actions. Undefined if that token may not ask; throws `denied` if it is not valid or none
- * is configured.
+ * The same for the token for actions. Undefined if that token may not query its capabilities; throws `denied` if it is
+ * not valid or none is configured.
  */
 export async function readOperateCapabilities(
   transport: VaultTransport,
@@ -109,7 +109,7 @@ export async function readOperateCapabilities(
       body: { paths: [...paths] },
       token,
     });
-    return parseAnswer(transport, path, Capabilities, response);
+    return parseResponse(transport, path, Capabilities, response);
   } catch (error) {
     if (!(error instanceof FailureError)) throw error;
     if (error.reason !== "denied") throw asRead(transport, error);
@@ -121,8 +121,8 @@ export async function readOperateCapabilities(
 }
 
 /**
- * Vault answers 403 both to a token that may not ask and to an unknown one. `sys/internal/ui/mounts` tells them apart:
- * any valid token may read it, whatever its policies.
+ * Vault returns 403 both to a token that lacks the permission and to an unknown one. `sys/internal/ui/mounts` tells
+ * them apart: any valid token may read it, whatever its policies.
  */
 async function isValid(transport: VaultTransport, options: CallOptions): Promise<boolean> {
   try {
@@ -156,7 +156,7 @@ export const tokenAccessors: Endpoint<readonly string[]> = {
   query: { list: "true" },
   token: "read",
   maxBytes: MAX_ACCESSOR_BYTES,
-  answer: enveloped(z.object({ keys: z.array(z.string()) })).transform(({ keys }) => keys),
+  response: enveloped(z.object({ keys: z.array(z.string()) })).transform(({ keys }) => keys),
 };
 
 /** Leaves out the token itself and its accessor. */
@@ -192,7 +192,7 @@ export type FoundToken = Parsed<typeof FoundToken>;
  * token whose accessor is known: a token that only monitors gets it only for `clients.tokens`.
  */
 export function tokenByAccessor(accessor: string): Endpoint<FoundToken> {
-  return { path: "auth/token/lookup-accessor", token: "read", question: { accessor }, answer: enveloped(FoundToken) };
+  return { path: "auth/token/lookup-accessor", token: "read", question: { accessor }, response: enveloped(FoundToken) };
 }
 
 export const TOKEN_LOOKUP_POLICY: PolicyRule = {
@@ -203,14 +203,14 @@ export const TOKEN_LOOKUP_POLICY: PolicyRule = {
 
 /** The same path, read only for how long the token lives. For the tokens that the configuration names. */
 export function tokenLifeByAccessor(accessor: string): Endpoint<OwnToken> {
-  return { ...tokenByAccessor(accessor), pace: PACE.state, answer: enveloped(OwnToken) };
+  return { ...tokenByAccessor(accessor), pace: PACE.state, response: enveloped(OwnToken) };
 }
 
 /** Leaves time for the revocation to arrive: Vault accepts none for a token that has expired. */
 const LAST_SECONDS = 2;
 
 /**
- * `PUT auth/token/renew-accessor` (`update`): lets a token expire in two seconds. Answers false for a periodic token,
+ * `PUT auth/token/renew-accessor` (`update`): lets a token expire in two seconds. Returns false for a periodic token,
  * which always gets its whole period. A token that is not renewable, such as a root token, is `refused`.
  */
 export function tokenExpiry(accessor: string): Change<boolean> {
@@ -218,7 +218,7 @@ export function tokenExpiry(accessor: string): Change<boolean> {
     method: "PUT",
     path: "auth/token/renew-accessor",
     body: { accessor, increment: LAST_SECONDS },
-    answer: z
+    response: z
       .object({ auth: z.object({ lease_duration: z.number() }) })
       .transform(({ auth }) => auth.lease_duration <= LAST_SECONDS),
   };

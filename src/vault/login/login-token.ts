@@ -150,7 +150,7 @@ export class LoginToken implements TokenSource {
       this.#count("loginFailures");
       if (failure.message !== this.#failure.message) logger.warn("cannot log in", { cluster, why: failure.message });
       const reason = WAITING.has(failure.reason) ? failure.reason : "denied";
-      // The cause has the answer's status code, which tells a locked namespace from a failing audit device.
+      // The cause has the response's status code, which tells a locked namespace from a failing audit device.
       this.#failure = new FailureError(
         { ...failure, reason },
         error instanceof FailureError ? { cause: error.cause } : {},

@@ -5,7 +5,7 @@ import { exhaustive } from "../../lib/exhaustive.ts";
 import { FailureError, toFailure } from "../../lib/failure.ts";
 import type { Json } from "../../lib/json.ts";
 import { Secret } from "../../lib/secret.ts";
-import { parseAnswer, type CallOptions, type VaultRequest, type VaultTransport } from "../call.ts";
+import { parseResponse, type CallOptions, type VaultRequest, type VaultTransport } from "../call.ts";
 import { readSysHealth, type SysHealth } from "../endpoints/health.ts";
 
 export type IssuedToken = {
@@ -40,7 +40,7 @@ type TokenApiOptions = {
   readonly readSecret: ReadSecret;
 };
 
-const Answer = z.object({
+const AuthResponse = z.object({
   auth: z.object({
     client_token: z.string().min(1),
     lease_duration: z.number().nonnegative().default(0),
@@ -60,7 +60,7 @@ export function createTokenApi(options: TokenApiOptions): TokenApi {
   ): Promise<IssuedToken> => {
     const transport = await choose(limits);
     const response = await transport.request({ ...limits, ...namespace, ...request, method: "POST" });
-    const issued = parseAnswer(transport, request.path, Answer, response).auth;
+    const issued = parseResponse(transport, request.path, AuthResponse, response).auth;
     return {
       token: new Secret(issued.client_token),
       ttlMs: issued.lease_duration * 1000,
@@ -90,11 +90,11 @@ async function isValid(
   request: CallOptions & Pick<VaultRequest, "token" | "namespace">,
 ): Promise<boolean> {
   for (const path of ["auth/token/lookup-self", "sys/internal/ui/mounts"]) {
-    const answer = await transport.request({ ...request, method: "GET", path }).then(
+    const response = await transport.request({ ...request, method: "GET", path }).then(
       () => "valid",
       (error: unknown) => (error instanceof FailureError ? error.reason : Promise.reject(error as Error)),
     );
-    if (answer === "denied") continue;
+    if (response === "denied") continue;
     // Any other failure, such as a sealed or slow cluster, does not show that the token is invalid.
     return true;
   }

@@ -2,7 +2,7 @@ import { z } from "zod";
 import type { Auth } from "../../config/sections/auth.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { Secret } from "../../lib/secret.ts";
-import { parseAnswer, type CallOptions, type VaultTransport } from "../call.ts";
+import { parseResponse, type CallOptions, type VaultTransport } from "../call.ts";
 import { loginRequest, type ReadSecret } from "../login/token-api.ts";
 
 /** A login for a single approved call. */
@@ -18,7 +18,7 @@ type LoginConfig = {
   readonly readSecret: ReadSecret;
 };
 
-const LoginAnswer = z.object({
+const LoginResponse = z.object({
   auth: z.object({ client_token: z.string().min(1), lease_duration: z.number().nonnegative().default(0) }),
 });
 
@@ -26,8 +26,8 @@ const LoginAnswer = z.object({
 export async function logIn(transport: VaultTransport, config: LoginConfig, options: CallOptions): Promise<Login> {
   const login = await loginRequest(config.auth, "clusters[].operator.auth", config.readSecret);
   const namespace = config.namespace === undefined ? {} : { namespace: config.namespace };
-  const answer = await transport.request({ ...options, ...namespace, ...login, method: "POST", token: "none" });
-  const { auth } = parseAnswer(transport, login.path, LoginAnswer, answer);
+  const response = await transport.request({ ...options, ...namespace, ...login, method: "POST", token: "none" });
+  const { auth } = parseResponse(transport, login.path, LoginResponse, response);
   return { token: new Secret(auth.client_token), ttlMs: auth.lease_duration * 1000 };
 }
 
@@ -44,7 +44,7 @@ export function checkLoginTtl({ ttlMs }: Login): string | undefined {
   return `the login's own token lives ${life}, at most ${formatDuration(LONGEST_LOGIN_MS)} is accepted`;
 }
 
-type AskedToken = {
+type RequestedToken = {
   readonly role: string;
   readonly policy: string;
   /** A whole number of seconds. */
@@ -62,7 +62,7 @@ type GivenToken = {
 };
 
 /** `run` and `step` appear in Vault's audit log. */
-type MintRequest = AskedToken & {
+type MintRequest = RequestedToken & {
   readonly run: string;
   readonly step: string;
   readonly isSingleUse?: boolean;
@@ -72,7 +72,7 @@ type MintRequest = AskedToken & {
 
 type MintedToken = GivenToken & { readonly token: Secret };
 
-const MintAnswer = z.object({
+const MintResponse = z.object({
   auth: z.object({
     client_token: z.string().min(1),
     policies: z.array(z.string()).nullish(),
@@ -90,20 +90,20 @@ const MintAnswer = z.object({
 export async function mintToken(
   transport: VaultTransport,
   login: Secret,
-  asked: MintRequest,
+  requested: MintRequest,
   options: CallOptions,
 ): Promise<MintedToken> {
-  const path = `auth/token/create/${asked.role}`;
-  const namespace = asked.namespace === undefined ? {} : { namespace: asked.namespace };
-  const answer = await transport.request({
+  const path = `auth/token/create/${requested.role}`;
+  const namespace = requested.namespace === undefined ? {} : { namespace: requested.namespace };
+  const response = await transport.request({
     ...options,
     ...namespace,
     method: "POST",
     path,
     token: login,
-    body: bodyOf(asked),
+    body: bodyOf(requested),
   });
-  const { auth, warnings } = parseAnswer(transport, path, MintAnswer, answer);
+  const { auth, warnings } = parseResponse(transport, path, MintResponse, response);
   return {
     token: new Secret(auth.client_token),
     policies: auth.policies ?? [],
@@ -129,11 +129,11 @@ function bodyOf({ policy, ttlMs, run, step, isSingleUse }: MintRequest) {
 }
 
 /**
- * Lists what is wrong with a minted token: anything beyond what was asked for, and a policy that does not exist. A
+ * Lists what is wrong with a minted token: anything beyond what was requested, and a policy that does not exist. A
  * shorter TTL is fine, because Vault's own limits may cut it.
  */
-export function checkGrant(asked: AskedToken, given: GivenToken): readonly string[] {
-  const { role, policy } = asked;
+export function checkGrant(requested: RequestedToken, given: GivenToken): readonly string[] {
+  const { role, policy } = requested;
   const others = given.policies.filter((name) => name !== policy);
   const settings = `auth/token/roles/${role}`;
   return [
@@ -143,16 +143,16 @@ export function checkGrant(asked: AskedToken, given: GivenToken): readonly strin
       : [
           `it has more policies than ${policy}: ${others.join(", ")} (of ${settings}, or of the login's entity and groups)`,
         ]),
-    ...(given.ttlMs > 0 && given.ttlMs <= asked.ttlMs ? [] : [lifeOf(asked, given)]),
+    ...(given.ttlMs > 0 && given.ttlMs <= requested.ttlMs ? [] : [lifeOf(requested, given)]),
     ...(given.renewable ? [`it can be renewed (set renewable=false on ${settings})`] : []),
     ...(given.orphan ? [`it outlives the login that minted it (set orphan=false on ${settings})`] : []),
     ...(isUnknown(policy, given.warnings) ? [`Vault has no policy ${policy}, so it may do nothing`] : []),
   ];
 }
 
-function lifeOf(asked: AskedToken, given: GivenToken): string {
+function lifeOf(requested: RequestedToken, given: GivenToken): string {
   const life = given.ttlMs === 0 ? "forever" : `for ${formatDuration(given.ttlMs)}`;
-  return `it lives ${life} instead of ${formatDuration(asked.ttlMs)}`;
+  return `it lives ${life} instead of ${formatDuration(requested.ttlMs)}`;
 }
 
 /** Vault mints a token even with an unknown policy, and only warns: `Policy "x" does not exist`. */

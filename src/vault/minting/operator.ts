@@ -167,7 +167,7 @@ class Minting {
     const { run, step, isSingleUse = false } = this.#call;
     // Vault counts in seconds.
     const ttlMs = Math.max(1, Math.ceil(this.#call.ttlMs / 1000)) * 1000;
-    const asked = {
+    const requested = {
       role: config.tokenRole,
       policy: this.#policy,
       ttlMs,
@@ -178,13 +178,13 @@ class Minting {
     };
     const tooLong = checkLoginTtl(login);
     if (tooLong !== undefined) throw await this.#refuse([tooLong], login.token);
-    const given = await mintToken(transport, login.token, asked, limits).catch(async (error: unknown) => {
+    const given = await mintToken(transport, login.token, requested, limits).catch(async (error: unknown) => {
       // A token may have been minted all the same. Revoking the login revokes it too.
       throw this.#unminted(error, await this.#end(login.token, undefined));
     });
     const diesAt = given.ttlMs === 0 ? Infinity : clock.now() + given.ttlMs;
     this.#diesAt = given.orphan ? diesAt : Math.min(this.#diesAt, diesAt);
-    const wrong = checkGrant(asked, given);
+    const wrong = checkGrant(requested, given);
     if (wrong.length > 0) throw await this.#refuse(wrong, login.token, given.token);
     this.#logger.info("minted a token for one call", { ...this.#facts(), seconds: given.ttlMs / 1000 });
     return given.token;

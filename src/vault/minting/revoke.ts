@@ -38,10 +38,10 @@ export async function endCredential(held: HeldCredential, { choose, timers }: En
   const over = new AbortController();
   const limits = { timeoutMs: CALL_MS, signal: over.signal };
   const cancel = timers.after(TOTAL_MS, () => over.abort());
-  let last: Failed = { why: "there was no time", answer: "unheard", hopeless: false };
+  let last: Failed = { why: "there was no time", response: "unheard", hopeless: false };
   try {
     while (!over.signal.aborted && !last.hopeless) {
-      const attempt = await tryToEnd(held, last.answer, { choose, limits });
+      const attempt = await tryToEnd(held, last.response, { choose, limits });
       if ("verifiedBy" in attempt) return attempt;
       // An attempt that was aborted at the deadline says nothing about the cluster.
       if (!over.signal.aborted) last = attempt;
@@ -54,37 +54,37 @@ export async function endCredential(held: HeldCredential, { choose, timers }: En
 }
 
 /**
- * A node's answer to the revocation. `denied`: the token may not revoke itself, or is already dead. `unheard`: the node
- * lags behind and does not know the token yet.
+ * A node's response to the revocation. `denied`: the token may not revoke itself, or is already dead. `unheard`: the
+ * node lags behind and does not know the token yet.
  */
-type RevokeAnswer = "revoked" | "denied" | "unheard";
+type RevokeResponse = "revoked" | "denied" | "unheard";
 
-/** An attempt that proved nothing: the answer to the revocation so far, and whether a retry is pointless. */
-type Failed = { readonly why: string; readonly answer: RevokeAnswer; readonly hopeless: boolean };
+/** An attempt that proved nothing: the response to the revocation so far, and whether a retry is pointless. */
+type Failed = { readonly why: string; readonly response: RevokeResponse; readonly hopeless: boolean };
 
 async function tryToEnd(
   held: HeldCredential,
-  before: RevokeAnswer,
+  before: RevokeResponse,
   { choose, limits }: Pick<EndDependencies, "choose"> & { readonly limits: CallOptions },
 ): Promise<{ readonly verifiedBy: string } | Failed> {
   const transport = await choose(limits).catch((error: unknown) => toFailure(error));
   if ("reason" in transport) {
-    return { why: transport.message, answer: before, hopeless: transport.reason === "sealed" };
+    return { why: transport.message, response: before, hopeless: transport.reason === "sealed" };
   }
-  let answer = before;
+  let response = before;
   try {
-    if (answer !== "revoked") answer = await revoke(transport, held, limits);
-    if (answer !== "unheard" && (await areDead(transport, held, limits))) return { verifiedBy: transport.nodeName };
-    return { why: `${transport.nodeName} ${WHY_ALIVE[answer]}`, answer, hopeless: answer === "denied" };
+    if (response !== "revoked") response = await revoke(transport, held, limits);
+    if (response !== "unheard" && (await areDead(transport, held, limits))) return { verifiedBy: transport.nodeName };
+    return { why: `${transport.nodeName} ${WHY_ALIVE[response]}`, response, hopeless: response === "denied" };
   } catch (error) {
-    return { why: toFailure(error).message, answer, hopeless: false };
+    return { why: toFailure(error).message, response, hopeless: false };
   }
 }
 
 const REVOKE_SELF = { path: "auth/token/revoke-self", capabilities: ["update"] } as const satisfies PolicyRule;
 
-/** Why a token is still alive, by the answer to its revocation. */
-const WHY_ALIVE: Readonly<Record<RevokeAnswer, string>> = {
+/** Why a token is still alive, by the response to its revocation. */
+const WHY_ALIVE: Readonly<Record<RevokeResponse, string>> = {
   revoked: "still knows it",
   denied: `does not let it revoke itself: add ${renderPolicyRule(REVOKE_SELF)} to the policy of the login`,
   unheard: "has not heard of it yet",
@@ -95,7 +95,7 @@ async function revoke(
   transport: VaultTransport,
   { login, namespace }: HeldCredential,
   limits: CallOptions,
-): Promise<RevokeAnswer> {
+): Promise<RevokeResponse> {
   const { path } = REVOKE_SELF;
   const where = namespace === undefined ? {} : { namespace };
   try {

@@ -45,15 +45,15 @@ function withToken(node: VaultNode, transports: readonly VaultTransport[], sessi
 }
 
 function operateWith(transport: VaultTransport, session: NamedSession): VaultTransport {
-  const tokenFor = (asked: VaultRequest["token"]): VaultRequest["token"] => {
-    if (asked !== "operate") return asked;
+  const tokenFor = (requested: VaultRequest["token"]): VaultRequest["token"] => {
+    if (requested !== "operate") return requested;
     if (session.isOver()) throw isOver(session, transport);
     return session.token;
   };
   return {
     ...transport,
-    request: async (asked) => await transport.request({ ...asked, token: tokenFor(asked.token) }),
-    stream: async (asked) => await transport.stream({ ...asked, token: tokenFor(asked.token) }),
+    request: async (requested) => await transport.request({ ...requested, token: tokenFor(requested.token) }),
+    stream: async (requested) => await transport.stream({ ...requested, token: tokenFor(requested.token) }),
   };
 }
 

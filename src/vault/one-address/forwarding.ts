@@ -10,13 +10,13 @@ const SAMPLES = 10;
 /** Undefined if the address leads to the leader every time, or never. */
 export async function detectRotation(node: VaultNode, call: CallOptions): Promise<Rotation | undefined> {
   const anew = { ...call, closesConnection: true };
-  const answers: boolean[] = [];
-  while (answers.length < SAMPLES) {
+  const samples: boolean[] = [];
+  while (samples.length < SAMPLES) {
     const { standby, hasVaultOnlyKeys, performanceStandby } = await node.health(anew);
-    answers.push(standby);
+    samples.push(standby);
     // One change may be a failover.
-    const changes = answers.filter((each, index) => index > 0 && each !== answers[index - 1]).length;
-    if (changes > 1 && standby) return { standbysAnswer: !hasVaultOnlyKeys || performanceStandby === true };
+    const changes = samples.filter((each, index) => index > 0 && each !== samples[index - 1]).length;
+    if (changes > 1 && standby) return { standbysRespond: !hasVaultOnlyKeys || performanceStandby === true };
   }
   return undefined;
 }

@@ -84,7 +84,7 @@ export function createOneAddress(options: Options): Parts {
   const transport = repeatUntilLeader({ transport: open(configured), rotation });
   const leader = toLeader({ transport, rotation });
   const plain = createVaultNode(transport, configured.raftNodeId ?? configured.name);
-  const asking = { entry: plain, list: createLister(plain, options.keptAnswers) };
+  const sources = { entry: plain, list: createLister(plain, options.keptAnswers) };
   const forwarded = createForwardedLeader(plain);
   const readLeader: VaultNode["leader"] = async (call) => {
     const said = await (hasPeers(state) ? plain.leader(call) : forwarded(call));
@@ -96,7 +96,7 @@ export function createOneAddress(options: Options): Parts {
     oneAddress: {
       entry: () => entryOf(configured, state),
       refresh: async (signal, isFresh = false) =>
-        await refresh(options, state, isFresh ? uncached(plain) : asking, {
+        await refresh(options, state, isFresh ? uncached(plain) : sources, {
           timeoutMs: CALL_MS,
           ...(signal && { signal }),
         }).catch((error: unknown) =>

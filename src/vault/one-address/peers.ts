@@ -74,8 +74,8 @@ function defaultApiAddress(clusterAddress: string, configured: string): string |
 const LINK_LOCAL = /^(?:169\.254\.|\[fe[89ab]|\[::ffff:)/u;
 const THIS_MACHINE = /^(?:127\.|0\.0\.0\.0$|\[::1?\]$|localhost\.?$)/u;
 
-/** Whether an address from an answer may be asked for its health: no path, no less TLS, and nothing local to sealwatch. */
-export function isSafeToAsk(address: string, configured: string): boolean {
+/** Whether an address from a response may get a health check: no path, no less TLS, and nothing local to sealwatch. */
+export function isSafeToProbe(address: string, configured: string): boolean {
   const [url, own] = [URL.parse(address), new URL(configured)];
   if (url === null || url.href !== `${url.origin}/` || !["https:", own.protocol].includes(url.protocol)) return false;
   return !LINK_LOCAL.test(url.hostname) && (!THIS_MACHINE.test(url.hostname) || THIS_MACHINE.test(own.hostname));

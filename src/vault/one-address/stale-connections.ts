@@ -12,10 +12,10 @@ export function dropStaleConnections(transport: VaultTransport): VaultTransport 
   let toClose = 0;
   return {
     ...transport,
-    request: async (asked) => {
-      toClose = asked.path === "sys/seal" ? CONNECTIONS : Math.max(0, toClose - 1);
-      const response = await transport.request(toClose > 0 ? { ...asked, closesConnection: true } : asked);
-      if (asked.path !== "sys/health") return response;
+    request: async (request) => {
+      toClose = request.path === "sys/seal" ? CONNECTIONS : Math.max(0, toClose - 1);
+      const response = await transport.request(toClose > 0 ? { ...request, closesConnection: true } : request);
+      if (request.path !== "sys/health") return response;
       if (response.statusCode !== (lastHealth ?? response.statusCode)) toClose = CONNECTIONS;
       lastHealth = response.statusCode;
       return response;

@@ -2,13 +2,13 @@ import { hostAndPort } from "../../lib/raft.ts";
 import type { CallOptions } from "../call.ts";
 import type { SysHealth, SysLeader } from "../endpoints/health.ts";
 import type { VaultNode } from "../node.ts";
-import { isSafeToAsk } from "./peers.ts";
+import { isSafeToProbe } from "./peers.ts";
 import type { ListedPeer, Listing } from "./peers.ts";
 
 type Peer = {
   readonly name: string;
   readonly address: string;
-  /** In how many surveys in a row it was neither listed nor answered. */
+  /** The number of consecutive surveys in which it was not listed and did not respond. */
   readonly missed?: number;
 };
 
@@ -20,7 +20,7 @@ export type Survey = {
   readonly size: number;
   /** The listed node whose own address it is; undefined for a load balancer, a proxy or a port forward. */
   readonly self: string | undefined;
-  /** The other nodes, each of which has answered once. Empty unless all that the leader hears did. */
+  /** The other nodes, each of which has responded once. Empty unless all that the leader hears did. */
   readonly peers: readonly Peer[];
   /** Earlier peers that raft no longer lists. They are not watched, but a run that replaces one still names it. */
   readonly removed?: readonly Peer[];
@@ -32,7 +32,7 @@ export type Surveying = {
   readonly clusterId: string;
   readonly rotates: boolean;
   readonly expectedNodes: number | undefined;
-  /** Sends no token; undefined without an answer. */
+  /** Sends no token; undefined without a response. */
   readonly healthAt: (peer: Peer) => Promise<SysHealth | undefined>;
 };
 
@@ -92,13 +92,13 @@ async function findAway(
   known: readonly Peer[],
 ): Promise<readonly Peer[]> {
   const unlisted = withoutNames(known, listing.peers);
-  const asked = await Promise.all(
+  const probed = await Promise.all(
     unlisted.map(async (peer) => ({
       ...peer,
       missed: (await healthAt(peer)) === undefined ? (peer.missed ?? 0) + 1 : 0,
     })),
   );
-  return asked.filter(({ missed }) => expectedNodes !== undefined || missed <= MOST_MISSED);
+  return probed.filter(({ missed }) => expectedNodes !== undefined || missed <= MOST_MISSED);
 }
 
 async function locate(
@@ -109,9 +109,9 @@ async function locate(
   if (name === entry.name) return undefined;
   const last = known.find((peer) => peer.name === name);
   if (last !== undefined && addresses.includes(last.address)) return { name, address: last.address };
-  const safe = addresses.filter((address) => isSafeToAsk(address, entry.address));
-  const answers = await Promise.all(safe.map(async (address) => await healthAt({ name, address })));
+  const safe = addresses.filter((address) => isSafeToProbe(address, entry.address));
+  const responses = await Promise.all(safe.map(async (address) => await healthAt({ name, address })));
   const address =
-    safe[answers.findIndex((health) => health?.clusterId === clusterId || (!isHeard && health?.sealed === true))];
+    safe[responses.findIndex((health) => health?.clusterId === clusterId || (!isHeard && health?.sealed === true))];
   return address === undefined ? last : { name, address };
 }

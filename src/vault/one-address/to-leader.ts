@@ -6,8 +6,8 @@ import { dropStaleConnections } from "./stale-connections.ts";
 
 /** What has been seen of an address that leads to another node from call to call. */
 export type Rotation = {
-  /** OpenBao's standbys answer for themselves where Vault's redirect. */
-  readonly standbysAnswer: boolean;
+  /** OpenBao's standbys respond for themselves where Vault's redirect. */
+  readonly standbysRespond: boolean;
 };
 
 /** The configured address. `rotation` is undefined while it has always led to one node. */
@@ -15,7 +15,7 @@ export type Entrance = { readonly transport: VaultTransport; readonly rotation: 
 
 type Streamed = Parameters<VaultTransport["stream"]>[0];
 
-/** Their answers do not say which node gave them. */
+/** Their responses do not say which node gave them. */
 const ANONYMOUS = new Set(["sys/host-info", "sys/in-flight-req"]);
 
 /** A standby forwards every other call to the leader. */
@@ -30,32 +30,36 @@ const LEADER_PAGE = /^\w+_core_active(?:\{[^}]*\})? 1$/mu;
 /** Behind a rotating load balancer, repeats a call that a standby or a sealed node has turned away unexecuted. */
 export function repeatUntilLeader({ transport, rotation }: Entrance): VaultTransport {
   const steady = dropStaleConnections(transport);
-  const repeat = async <A extends Streamed, T>(asked: A, send: (again: A) => Promise<T | undefined>): Promise<T> => {
-    const signal = withDeadline(asked);
+  const repeat = async <A extends Streamed, T>(request: A, send: (again: A) => Promise<T | undefined>): Promise<T> => {
+    const signal = withDeadline(request);
     for (let attempt = 1; attempt <= ATTEMPTS; attempt++) {
       try {
-        const answer = await send({ ...asked, ...signal, closesConnection: attempt > 1 || asked.path === "sys/seal" });
-        if (answer !== undefined) return answer;
+        const response = await send({
+          ...request,
+          ...signal,
+          closesConnection: attempt > 1 || request.path === "sys/seal",
+        });
+        if (response !== undefined) return response;
       } catch (error) {
-        if (attempt === ATTEMPTS || !mayRepeat(asked, error)) throw error;
+        if (attempt === ATTEMPTS || !mayRepeat(request, error)) throw error;
       }
     }
-    throw outOfReach(transport.nodeName, asked.path);
+    throw outOfReach(transport.nodeName, request.path);
   };
   return {
     ...transport,
-    request: async (asked) => {
-      if (rotation() === undefined) return await steady.request(asked);
-      if (asked.token === "none") return await transport.request(asked);
-      if (rotation()?.standbysAnswer === true && ANONYMOUS.has(asked.path))
-        throw outOfReach(transport.nodeName, asked.path);
-      return await repeat(asked, transport.request);
+    request: async (request) => {
+      if (rotation() === undefined) return await steady.request(request);
+      if (request.token === "none") return await transport.request(request);
+      if (rotation()?.standbysRespond === true && ANONYMOUS.has(request.path))
+        throw outOfReach(transport.nodeName, request.path);
+      return await repeat(request, transport.request);
     },
-    stream: async (asked) => {
-      if (rotation() === undefined) return await transport.stream(asked);
-      if (rotation()?.standbysAnswer !== true || asked.path !== "sys/metrics")
-        return await repeat(asked, transport.stream);
-      return await repeat(asked, async (again) => await ifOfLeader(await transport.stream(again)));
+    stream: async (request) => {
+      if (rotation() === undefined) return await transport.stream(request);
+      if (rotation()?.standbysRespond !== true || request.path !== "sys/metrics")
+        return await repeat(request, transport.stream);
+      return await repeat(request, async (again) => await ifOfLeader(await transport.stream(again)));
     },
   };
 }
@@ -67,12 +71,12 @@ function withDeadline({ signal, timeoutMs }: CallOptions): CallOptions {
   return { signal: signal === undefined ? deadline : AbortSignal.any([signal, deadline]) };
 }
 
-/** A node that seals during a change also answers "sealed", so that answer does not prove that nothing happened. */
-function mayRepeat({ path, method = "GET", asks }: Streamed & Partial<VaultRequest>, error: unknown): boolean {
+/** A node that seals during a change also responds with "sealed", so that does not prove that nothing happened. */
+function mayRepeat({ path, method = "GET", isQuery }: Streamed & Partial<VaultRequest>, error: unknown): boolean {
   if (!(error instanceof FailureError)) return false;
   if (error.message.includes("cannot seal when in standby mode")) return true;
   if (error.reason !== "sealed") return NOT_FORWARDED.has(path) && statusCodeOf(error) === 307;
-  return error.namespace === undefined && (method === "GET" || asks === true || path === "sys/seal");
+  return error.namespace === undefined && (method === "GET" || isQuery === true || path === "sys/seal");
 }
 
 async function ifOfLeader({ headers, body }: VaultStream): Promise<VaultStream | undefined> {
@@ -92,14 +96,14 @@ export function toLeader({ transport, rotation }: Entrance): VaultTransport {
   };
   return {
     ...transport,
-    request: async (asked) => await guard(asked).then(async () => await transport.request(asked)),
-    stream: async (asked) => await guard(asked).then(async () => await transport.stream(asked)),
+    request: async (request) => await guard(request).then(async () => await transport.request(request)),
+    stream: async (request) => await guard(request).then(async () => await transport.stream(request)),
   };
 }
 
 /**
- * A node whose address came from an answer. SAFETY: only reads without a token are sent there. While it leads, all other
- * calls go to the configured address; otherwise they are refused.
+ * A node whose address came from a response. SAFETY: only reads without a token are sent there. While it leads, all
+ * other calls go to the configured address; otherwise they are refused.
  */
 export function peerTransport(direct: VaultTransport, leader: VaultTransport): VaultTransport {
   let leads = false;
@@ -107,15 +111,17 @@ export function peerTransport(direct: VaultTransport, leader: VaultTransport): V
     if (!leads) throw outOfReach(direct.nodeName, path);
     return leader;
   };
-  const ask = async (asked: VaultRequest): ReturnType<VaultTransport["request"]> => {
-    const response = await direct.request(asked);
-    if (asked.path === "sys/health") leads = response.statusCode === 200;
+  const send = async (request: VaultRequest): ReturnType<VaultTransport["request"]> => {
+    const response = await direct.request(request);
+    if (request.path === "sys/health") leads = response.statusCode === 200;
     return response;
   };
   return {
     ...direct,
-    request: async (asked) =>
-      asked.token === "none" && asked.method === "GET" ? await ask(asked) : await through(asked.path).request(asked),
-    stream: async (asked) => await through(asked.path).stream(asked),
+    request: async (request) =>
+      request.token === "none" && request.method === "GET"
+        ? await send(request)
+        : await through(request.path).request(request),
+    stream: async (request) => await through(request.path).stream(request),
   };
 }

@@ -117,16 +117,16 @@ export function otherForms(run: OpenRun, offer: Offer): Html | undefined {
   const { id, choices, gate, currentStep: step = "", prompt = "" } = view;
   const isUnknown = choices.includes("mark-done");
   const forms = choices.map((type) => {
-    const [button, asks = isUnknown ? "How do you know that it took no effect?" : undefined] = OTHERS[type] ?? [];
+    const [button, question = isUnknown ? "How do you know that it took no effect?" : undefined] = OTHERS[type] ?? [];
     if (button === undefined) return undefined;
     // An abort is about the whole run, so its form stays as it is while the run moves on.
     const key = type === "abort" ? type : `${type}-${gate?.id ?? step}`;
     const hidden = type === "abort" ? { type } : { type, step, prompt, gateId: gate?.id ?? "" };
-    if (asks === undefined) return form(id, hidden, html`<button class="go" id="${key}">${button}</button>`);
+    if (question === undefined) return form(id, hidden, html`<button class="go" id="${key}">${button}</button>`);
     return folded(
       { runId: id, key, button, hidden },
       offer,
-      html`${type === "skip" && html`<p>${inline(skipConsequence(run))}</p>`}${textField(`${key}-reason`, "reason", asks, typedIn(type, "reason", offer))}`,
+      html`${type === "skip" && html`<p>${inline(skipConsequence(run))}</p>`}${textField(`${key}-reason`, "reason", question, typedIn(type, "reason", offer))}`,
     );
   });
   const note = { runId: id, key: "note", button: "Add a note", hidden: { type: "note" } };
@@ -139,8 +139,8 @@ function breakGlassForm({ id, cluster, gate, choices }: RunView, offer: Offer): 
   if (gate === undefined || !choices.includes("approve") || !offer.breakGlass) return undefined;
   const key = `break-glass-${gate.id}`;
   const hidden = { type: "break-glass", gateId: gate.id, planHash: gate.planHash };
-  const asks = "Why must one person be enough? Everyone will see this.";
-  const fields = html`${textField(`${key}-reason`, "reason", asks, typedIn("break-glass", "reason", offer))}${phraseField(`${key}-phrase`, cluster)}`;
+  const question = "Why must one person be enough? Everyone will see this.";
+  const fields = html`${textField(`${key}-reason`, "reason", question, typedIn("break-glass", "reason", offer))}${phraseField(`${key}-phrase`, cluster)}`;
   return folded({ runId: id, key, button: "Pass the gate alone", hidden }, offer, fields);
 }
 

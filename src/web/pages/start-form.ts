@@ -15,7 +15,7 @@ export type Start = {
   readonly actor: Actor | undefined;
   readonly signInUrl: string | undefined;
   readonly slackUrl: string | undefined;
-  /** Why the form was refused, if this page answers one. */
+  /** Why the form was refused, if this page is the response to one. */
   readonly refusal: string | undefined;
 };
 

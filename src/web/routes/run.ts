@@ -91,25 +91,26 @@ function nodesOf({ clusters }: Web, cluster: string): readonly string[] {
   return nodes.map(({ name }) => name);
 }
 
-export function answerRun(web: Web, signIn: SignIn): readonly RequestHandler<Params>[] {
+export function handleRunForm(web: Web, signIn: SignIn): readonly RequestHandler<Params>[] {
   return takeForm<Params>(signIn, async ({ actor, fields }, { params: { id } }, response) => {
     const body =
       fields["type"] === "break-glass"
         ? { ...fields, type: "approve", breakGlass: { reason: fields["reason"] } }
         : fields;
     const request = await readRequest(body, { ...signIn, runId: id, by: actor });
-    const answer = typeof request === "string" ? { ok: false as const, why: request } : await signIn.runs.ask(request);
-    if (answer.ok) return redirect(response, `/runs/${encodeURIComponent(id)}`);
+    const result =
+      typeof request === "string" ? { ok: false as const, why: request } : await signIn.runs.request(request);
+    if (result.ok) return redirect(response, `/runs/${encodeURIComponent(id)}`);
     // What was typed for one step must not be offered for another.
-    const isOutdated = "code" in answer && (answer.code === "changed" || answer.code === "not-now");
+    const isOutdated = "code" in result && (result.code === "changed" || result.code === "not-now");
     await sendRun(web, response, {
       id,
-      refusal: { why: redact(answer.why), typed: isOutdated ? {} : redactTexts(fields) },
+      refusal: { why: redact(result.why), typed: isOutdated ? {} : redactTexts(fields) },
     });
   });
 }
 
-/** With `?version`, only that is answered. An open page asks for it every two seconds. */
+/** With `?version`, only the version is returned. An open page polls it every two seconds. */
 export function showRunAsJson(web: Web): RequestHandler<Params> {
   return async ({ params: { id }, query }, response) => {
     const loaded = await web.runs.get(id);

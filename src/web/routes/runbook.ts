@@ -5,7 +5,7 @@ import type { Actor } from "../../people/access/person.ts";
 import { whyMissing } from "../../runbook/broken-runbook.ts";
 import { inputDefault, readInputText } from "../../runbook/input-value.ts";
 import { flowOf } from "../../runs/engine/flow.ts";
-import type { LoadedRun, RunAnswer } from "../../runs/runner/ports.ts";
+import type { LoadedRun, RunResponse } from "../../runs/runner/ports.ts";
 import { redirect, sendPage, signInUrl } from "../page.ts";
 import { notFoundPage, notNowPage } from "../pages/error-pages.ts";
 import { runbookPage } from "../pages/runbook-page.ts";
@@ -79,12 +79,12 @@ export function startRun(web: Web, signIn: SignIn): readonly RequestHandler<Para
   return takeForm<Params>(signIn, async ({ actor, fields }, { params: { id } }, response) => {
     const inputs = inputsOf(fields);
     const digest = web.catalog().get(id)?.digest ?? "";
-    const answer =
+    const result =
       fields["digest"] === digest
         ? await inTurn(id, async () => await start(web, signIn, { runbook: id, inputs, by: actor, how: fields["how"] }))
         : { ok: false as const, why: CHANGED };
-    if (!answer.ok) await sendRunbook(web, response, { id, given: inputs, refusal: redact(answer.why) });
-    else redirect(response, `/runs/${encodeURIComponent(answer.runId)}${"wasOpen" in answer ? "?open-already" : ""}`);
+    if (!result.ok) await sendRunbook(web, response, { id, given: inputs, refusal: redact(result.why) });
+    else redirect(response, `/runs/${encodeURIComponent(result.runId)}${"wasOpen" in result ? "?open-already" : ""}`);
   });
 }
 
@@ -102,14 +102,14 @@ type Wanted = {
 };
 
 /**
- * A second press, or a second person, is led to the run that is open. A run that answers a firing alert belongs to it,
- * as if it had been started from its card: it appears in that thread, and hears when the alert is resolved.
+ * A second press, or a second person, is led to the run that is open. A run that matches a firing alert belongs to it,
+ * as if it had been started from its card: it appears in that thread, and is notified when the alert is resolved.
  */
 async function start(
   web: Web,
   signIn: SignIn,
   { how, ...wanted }: Wanted,
-): Promise<RunAnswer | (RunAnswer & { wasOpen: true })> {
+): Promise<RunResponse | (RunResponse & { wasOpen: true })> {
   const { runbook, inputs } = wanted;
   const kind = { dryRun: how !== "run" && how !== "drill", drill: how === "drill" };
   const open = await web.runs.list({ runbook, open: true, limit: MAX_RUNS });

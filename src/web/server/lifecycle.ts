@@ -86,9 +86,9 @@ type HealthOptions = Pick<LifecycleOptions, "ready"> & {
 };
 
 /**
- * A second server that answers only `/-/healthy` and `/-/ready`, without TLS. It is for a kubelet or a container
- * engine, which has no client certificate and does not know the web configuration. If it cannot listen, that is logged
- * and sealwatch goes on.
+ * A second server that serves only `/-/healthy` and `/-/ready`, without TLS. It is for a kubelet or a container engine,
+ * which has no client certificate and does not know the web configuration. If it cannot listen, that is logged and
+ * sealwatch goes on.
  */
 export async function startHealthServer({ address, ready, logger }: HealthOptions): Promise<{ close: () => void }> {
   const server = createHttpServer(express().disable("x-powered-by").use(createHealthRouter({ ready })));

@@ -75,9 +75,9 @@ export function createCompareHash(): CompareHash {
     thread ??= new Worker(programFile("web/server/bcrypt-thread.ts"));
     thread.unref();
     try {
-      const answer = once(thread, "message");
+      const reply = once(thread, "message");
       thread.postMessage({ password, hash } satisfies BcryptQuestion);
-      const [matches] = (await answer) as [boolean];
+      const [matches] = (await reply) as [boolean];
       return matches;
     } catch (error) {
       thread = undefined;

@@ -12,7 +12,7 @@ import { createServiceClient, type RequestFailure, type ServiceClient } from "..
 export type ProbeTarget = HttpSettings & {
   readonly name: string;
   readonly url: string;
-  /** Time limit until the answer's headers arrive, in milliseconds. */
+  /** Time limit until the response headers arrive, in milliseconds. */
   readonly timeout: number;
 };
 
@@ -36,7 +36,7 @@ export function createHttpProbes(
       const target = followed.find((each) => each.name === name);
       if (target === undefined) throw unknownTarget(name, names);
       const beganAt = clock.now();
-      const outcome = await ask(target, signal);
+      const outcome = await sendProbe(target, signal);
       if (signal.aborted) throw aborted(`probe "${name}"`);
       return { ...outcome, milliseconds: Math.max(0, clock.now() - beganAt) };
     },
@@ -46,7 +46,7 @@ export function createHttpProbes(
 type Followed = ProbeTarget & { readonly client: ServiceClient };
 type Outcome = Omit<HttpProbeResult, "milliseconds">;
 
-async function ask({ client, url, timeout }: Followed, signal: AbortSignal): Promise<Outcome> {
+async function sendProbe({ client, url, timeout }: Followed, signal: AbortSignal): Promise<Outcome> {
   return await client
     .send({ method: "GET", url, timeoutMs: timeout, maxBytes: Infinity, isHeadOnly: true, signal })
     .then(

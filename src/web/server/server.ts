@@ -67,13 +67,13 @@ function createApp({ routers, externalUrl, web, logger = silentLogger }: HttpOpt
   app.use(serveBelowPath(externalUrl));
   if (web !== undefined) app.use(createGuard(web.access, web.clock));
   for (const router of routers) app.use(router);
-  app.use(answerNotFound);
-  app.use(answerError(logger));
+  app.use(handleNotFound);
+  app.use(createErrorHandler(logger));
   return app;
 }
 
 /**
- * Set on every answer: nothing may be loaded, framed or cached. A page that needs a style or a script replaces the
+ * Set on every response: nothing may be loaded, framed or cached. A page that needs a style or a script replaces the
  * policy with one that has their hashes.
  */
 const HEADERS = {
@@ -92,7 +92,7 @@ const securityHeaders: RequestHandler = (_request, response, next) => {
 };
 
 /**
- * The paths that the routers answer. This matters only if the base path begins like one of them, as `/runbooks` does.
+ * The paths that the routers handle. This matters only if the base path begins like one of them, as `/runbooks` does.
  */
 const ROUTE =
   /^\/(?:(?:metrics|probe|exporter|alertmanager|mcp|runs|sign-in)$|(?:-|slack|exporter|runs|runbooks|sign-in|api)\/.)/u;
@@ -116,12 +116,12 @@ function serveBelowPath(externalUrl: string | undefined): RequestHandler {
   };
 }
 
-const answerNotFound: RequestHandler = (request, response) => {
-  answer(request, response, 404, `cannot ${request.method} ${shownPath(request)}: there is no such page`);
+const handleNotFound: RequestHandler = (request, response) => {
+  sendError(request, response, 404, `cannot ${request.method} ${shownPath(request)}: there is no such page`);
 };
 
-/** A client error keeps its status. Any other error is logged, and the answer only points to the log. */
-function answerError(logger: Logger): ErrorRequestHandler {
+/** A client error keeps its status. Any other error is logged, and the response only points to the log. */
+function createErrorHandler(logger: Logger): ErrorRequestHandler {
   return (error: unknown, request, response, next) => {
     if (response.headersSent) {
       next(error);
@@ -129,7 +129,7 @@ function answerError(logger: Logger): ErrorRequestHandler {
     }
     const status = clientErrorStatus(error);
     if (status !== undefined) {
-      answer(
+      sendError(
         request,
         response,
         status,
@@ -139,7 +139,7 @@ function answerError(logger: Logger): ErrorRequestHandler {
     }
     const { reason, message } = toFailure(error);
     logger.error("request failed", { method: request.method, path: shownPath(request), reason, why: message });
-    answer(request, response, 500, `cannot ${request.method} ${shownPath(request)}: it failed; see sealwatch's log`);
+    sendError(request, response, 500, `cannot ${request.method} ${shownPath(request)}: it failed; see sealwatch's log`);
   };
 }
 
@@ -149,7 +149,7 @@ function shownPath({ path }: Request): string {
   return parts.some((part) => findSecret(part) !== undefined) ? "this path" : path;
 }
 
-function answer(request: Request, response: Response, status: number, error: string): void {
+function sendError(request: Request, response: Response, status: number, error: string): void {
   response.status(status);
   if (request.accepts(["text", "json"]) === "json") response.json({ error });
   else response.type("text").send(`${error}\n`);
@@ -187,7 +187,7 @@ async function close(server: Server, connections: Connections): Promise<void> {
 }
 
 type Connections = {
-  /** Closes idle connections at once, and each other one when its request has been answered. */
+  /** Closes idle connections at once, and each other one when its response has been sent. */
   readonly drain: () => void;
 };
 

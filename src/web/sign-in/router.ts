@@ -73,11 +73,11 @@ export function createSignInRouter(parts: Parts): Router {
 type Person = NonNullable<ReturnType<typeof visitorOf>["person"]>;
 
 /** Sends an anonymous visitor to the provider first. */
-function forPerson(answer: (response: Response, person: Person) => void): RequestHandler {
+function forPerson(handle: (response: Response, person: Person) => void): RequestHandler {
   return (_request, response) => {
     const { person, why = "the proxy named no person" } = visitorOf(response);
     const url = signInUrl(response);
-    if (person !== undefined) answer(response, person);
+    if (person !== undefined) handle(response, person);
     else if (url !== undefined) response.redirect(303, url);
     else sendPage(response, refusedPage(`You are not signed in: ${why}.`));
   };

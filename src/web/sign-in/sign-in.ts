@@ -27,5 +27,5 @@ export type SignIn = {
   readonly anonymous: "summary" | "everything";
   /** Whether one person may currently bypass a gate. */
   readonly breakGlass: () => boolean;
-  readonly runs: Pick<RunService, "start" | "ask">;
+  readonly runs: Pick<RunService, "start" | "request">;
 };

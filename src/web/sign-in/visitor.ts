@@ -6,7 +6,7 @@ import { covers, type Actor } from "../../people/access/person.ts";
 import type { Session } from "../../people/identity/sessions.ts";
 import type { SignIn } from "./sign-in.ts";
 
-/** Who asks for a page. */
+/** The person who requests a page. */
 export type Visitor = {
   /** Undefined if sign-in is not configured. */
   readonly signIn: SignIn | undefined;

@@ -85,7 +85,7 @@ const Present = z.object({ present: z.boolean() });
 
 function registriesOf(vault: string, holder: string) {
   const read = async ({ signal }: ActionContext, peer: string) =>
-    Present.parse(await ask(`${vault}/peers/${peer}`, { signal }));
+    Present.parse(await request(`${vault}/peers/${peer}`, { signal }));
   const peers = defineCheck({
     name: "chaos.peers",
     summary: "Reads whether a peer is there",
@@ -111,7 +111,7 @@ function registriesOf(vault: string, holder: string) {
       return [{ name: "present", ok: present, value: present, text: present ? "it is listed" : "it is not listed" }];
     },
     perform: async ({ signal }, { peer }) => {
-      await ask(`${vault}/peers/${peer}`, { method: "POST", headers: { "x-holder": holder }, signal });
+      await request(`${vault}/peers/${peer}`, { method: "POST", headers: { "x-holder": holder }, signal });
       return {};
     },
     probe: async (context, { peer }) => {
@@ -122,7 +122,7 @@ function registriesOf(vault: string, holder: string) {
   return { checks: new Map([[peers.name, peers]]), actions: new Map([[remove.name, remove]]) };
 }
 
-async function ask(url: string, init: RequestInit): Promise<unknown> {
+async function request(url: string, init: RequestInit): Promise<unknown> {
   try {
     return await (await fetch(url, init)).json();
   } catch (error) {

@@ -228,21 +228,27 @@ class TownState {
         const phase = loaded?.run.status === "open" ? loaded.run.phase : undefined;
         if (phase?.name !== "gate") continue;
         for (const by of approvers)
-          await people.ask({ type: "approve", runId: id, gateId: phase.gate.id, by, phrase: phase.gate.plan.cluster });
+          await people.request({
+            type: "approve",
+            runId: id,
+            gateId: phase.gate.id,
+            by,
+            phrase: phase.gate.plan.cluster,
+          });
       }
-      if (summary.phase === "stuck") await people.ask({ type: "retry", runId: id, step: "remove", by: alice });
+      if (summary.phase === "stuck") await people.request({ type: "retry", runId: id, step: "remove", by: alice });
     }
   }
 
   async #start(): Promise<void> {
     const cluster = `c${this.#started.length}`;
-    const answer = await this.#parts.people.start({
+    const result = await this.#parts.people.start({
       runbook: "chaos",
       inputs: { cluster },
       by: alice,
       origin: { surface: "cli" },
     });
-    if (answer.ok) this.#started.push(answer.runId);
+    if (result.ok) this.#started.push(result.runId);
   }
 
   /** The database dies three times as well: twice by a power cut, once by an administrator. */

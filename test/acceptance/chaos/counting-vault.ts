@@ -1,7 +1,7 @@
 import { createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 
-/** What happens to whoever makes a changing call: it is carried out and answered, or the caller dies before or after the effect. */
+/** The outcome of a changing call: it is carried out and gets a response, or the caller dies before or after the effect. */
 export type CallFate = "answered" | "caller-dies-before" | "caller-dies-after";
 
 /** A stand-in for Vault that keeps which peers are there, and counts every changing call that reached it. */
@@ -20,14 +20,14 @@ export async function startCountingVault(): Promise<CountingVault> {
   const removed = new Set<string>();
   const server = createServer((request, response) => {
     const peer = (request.url ?? "").replace("/peers/", "");
-    if (request.method === "GET") return answer(response, { present: !removed.has(peer) });
+    if (request.method === "GET") return respond(response, { present: !removed.has(peer) });
     arrived.set(peer, (arrived.get(peer) ?? 0) + 1);
     const fate = vault.decide(peer);
     const holder = String(request.headers["x-holder"]);
     if (fate === "caller-dies-before") return vault.kill(holder);
     removed.add(peer);
     if (fate === "caller-dies-after") return vault.kill(holder);
-    return answer(response, {});
+    return respond(response, {});
   });
   await new Promise<void>((resolve) => void server.listen(0, "127.0.0.1", resolve));
   const vault: CountingVault = {
@@ -43,6 +43,6 @@ export async function startCountingVault(): Promise<CountingVault> {
   return vault;
 }
 
-function answer(response: ServerResponse, body: object): void {
+function respond(response: ServerResponse, body: object): void {
   response.writeHead(200, { "content-type": "application/json" }).end(JSON.stringify(body));
 }

@@ -53,9 +53,9 @@ describeWith(["postgresql"], "processes that are suspended on PostgreSQL", () =>
     };
     const begin = async (cluster: string): Promise<string> => {
       const request = { runbook: "chaos", inputs: { cluster }, by: actor("alice", "responder") };
-      const answer = await people.start({ ...request, origin: { surface: "cli" } });
-      if (!answer.ok) throw new Error(answer.why);
-      return answer.runId;
+      const result = await people.start({ ...request, origin: { surface: "cli" } });
+      if (!result.ok) throw new Error(result.why);
+      return result.runId;
     };
     const approve = async (runId: string): Promise<void> => {
       await untilPhase(store, runId, "gate");
@@ -64,7 +64,7 @@ describeWith(["postgresql"], "processes that are suspended on PostgreSQL", () =>
       if (phase?.name !== "gate") throw new Error("there is no gate");
       const { id: gateId, plan } = phase.gate;
       for (const name of ["bob", "carol"])
-        await people.ask({ type: "approve", runId, gateId, by: actor(name, "approver"), phrase: plan.cluster });
+        await people.request({ type: "approve", runId, gateId, by: actor(name, "approver"), phrase: plan.cluster });
     };
 
     // The first stops itself before its call leaves.
@@ -74,7 +74,7 @@ describeWith(["postgresql"], "processes that are suspended on PostgreSQL", () =>
     await approve(before);
     await waitFor("the first to stop", async () => (isStopped(first.pid) ? true : undefined));
 
-    // The second is stopped when its call has arrived and is not answered.
+    // The second is stopped when its call has arrived and has no response yet.
     const second = run();
     const secondHolder = await second.begun;
     vault.decide = () => "caller-dies-before";

@@ -34,7 +34,7 @@ export type RollingWorld = AsyncDisposable & {
   readonly clusters: ReadonlyMap<string, SimulatedCluster>;
   /** Ends a replica with SIGTERM, and starts another in its place; resolves when Slack has a connection of it. */
   readonly replace: (place: 0 | 1) => Promise<void>;
-  /** When each replica was asked to end, how many milliseconds that took, and how many its successor took to begin. */
+  /** When each replica got SIGTERM, how many milliseconds it took to exit, and how many its successor took to start. */
   readonly took: readonly { readonly at: number; readonly end: number; readonly begin: number }[];
   /** True from a replica's SIGTERM until its process has ended. */
   readonly isEnding: () => boolean;
@@ -104,7 +104,7 @@ function createReplicas(start: () => Promise<ServedProcess>, slack: SlackStandIn
       const [old] = living.slice(place);
       if (old === undefined) throw new Error(`there is no replica ${place}`);
       const at = Date.now();
-      const asked = performance.now();
+      const signalledAt = performance.now();
       isEnding = true;
       await old.kill("SIGTERM");
       isEnding = false;
@@ -113,7 +113,7 @@ function createReplicas(start: () => Promise<ServedProcess>, slack: SlackStandIn
       const others = slack.connections();
       living[place] = await start();
       await connected(others + 1);
-      took.push({ at, end: Math.round(gone - asked), begin: Math.round(performance.now() - gone) });
+      took.push({ at, end: Math.round(gone - signalledAt), begin: Math.round(performance.now() - gone) });
     },
     took,
     isEnding: () => isEnding,

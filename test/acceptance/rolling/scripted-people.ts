@@ -17,7 +17,7 @@ export type Pressed = {
   readonly seen: "done" | "told" | (string & {});
 };
 
-/** People who answer whatever a run asks of them, until they are called off. */
+/** Scripted users who answer every prompt of a run, until they are stopped. */
 export type People = AsyncDisposable & {
   readonly pressed: readonly Pressed[];
   /** Resolves at the moment of the next click, as it leaves the person's hand; gives up after half a minute. */
@@ -26,7 +26,7 @@ export type People = AsyncDisposable & {
   readonly callOff: () => Promise<void>;
 };
 
-/** A click that has no answer after so many milliseconds is lost. How fast answers come is the benches' matter. */
+/** A click without a response after this many milliseconds is lost. The benchmarks measure response times. */
 const PATIENCE_MS = 30_000;
 
 /** What each person presses. Some questions have two who press at the same time: one of them is told that it is done. */
@@ -42,24 +42,24 @@ const READ_MS = 700;
 const POLL_MS = 50;
 const MOST_TRIES = 3;
 
-/** What a person reads who started a run: no answer to a click. */
+/** The confirmation that a run's starter gets; it is not a response to a click. */
 const STARTED = /^Started run `(?<runId>[^`]+)`/u;
 
-/** Lets alice start a run by a command, and gives the answer that she read; other runs of hers may be answered at the same time. */
+/** Starts a run as alice by a command, and returns the reply; replies about her other runs may arrive at the same time. */
 export async function startRun(world: RollingWorld, cluster: string): Promise<string> {
   const { slack } = world;
   const before = slack.ephemerals(MEMBERS.alice).length;
   const command = `runbook ${RUNBOOK} ${cluster}`;
   const { outcome } = await send(world, async () => await slack.as(MEMBERS.alice).slash("/vault", command));
   if (outcome !== "acked") return `Slack said of the command: ${outcome}`;
-  const answer = async (): Promise<string | undefined> => {
+  const response = async (): Promise<string | undefined> => {
     for (const { text } of slack.ephemerals(MEMBERS.alice).slice(before)) {
       const runId = STARTED.exec(text)?.groups?.["runId"];
       if (runId !== undefined && (await clusterOf(world, runId)) === cluster) return text;
     }
     return undefined;
   };
-  return await waitFor("the answer to the command", answer, { timeoutMs: PATIENCE_MS }).catch(() => {
+  return await waitFor("the answer to the command", response, { timeoutMs: PATIENCE_MS }).catch(() => {
     const others = slack
       .ephemerals(MEMBERS.alice)
       .slice(before)
@@ -102,8 +102,8 @@ export function callPeople(world: RollingWorld): People {
       );
       pressed.push({ who, runId, what, seen });
       // Whoever saw nothing presses again, as anybody would: the run goes on, and the click is lost all the same.
-      const isAnswered = seen === "done" || seen === "told";
-      tries.set(question.id, isAnswered ? MOST_TRIES : (tries.get(question.id) ?? 0) + 1);
+      const gotResponse = seen === "done" || seen === "told";
+      tries.set(question.id, gotResponse ? MOST_TRIES : (tries.get(question.id) ?? 0) + 1);
     }
   };
   const hands = (Object.keys(JOBS) as Who[]).map(work);
@@ -173,12 +173,12 @@ async function press(world: RollingWorld, { who, message, action, value, clicked
   return await outcomeOf(world, { who, runId, what, told: refusalCount });
 }
 
-type Asked = { readonly who: Who; readonly runId: string; readonly what: string; readonly told: number };
+type PendingClick = { readonly who: Who; readonly runId: string; readonly what: string; readonly told: number };
 
 /** Waits for what a person sees of a click: that the run took it, or a sentence. */
 async function outcomeOf(
   world: RollingWorld,
-  { who, runId, what, told: refusalCount }: Asked,
+  { who, runId, what, told: refusalCount }: PendingClick,
 ): Promise<Pressed["seen"]> {
   const poll = async (): Promise<"done" | "told" | undefined> => {
     const events = (await world.store.runs.read(runId)).map(({ event }) => event);

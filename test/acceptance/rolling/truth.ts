@@ -3,7 +3,7 @@ import type { StandInMessage } from "../../../src/demo/slack/workspace.ts";
 import { replay } from "../../../src/runs/engine/evolve.ts";
 import type { GateRecord } from "../../../src/runs/engine/run.ts";
 import type { Store } from "../../../src/runs/store/store.ts";
-import { isAsked, outcomeHead } from "../../../src/slack/draw/gate.ts";
+import { isAwaitingApproval, outcomeHead } from "../../../src/slack/draw/gate.ts";
 import { outcomeLine } from "../../../src/slack/draw/run-card.ts";
 import { describeRunStatus, type AnyRun } from "../../../src/slack/draw/run-status.ts";
 import { ACTIONS, KEYS, writeValue } from "../../../src/slack/ids.ts";
@@ -67,14 +67,14 @@ function gateUntruths(run: AnyRun, record: GateRecord, byKey: ByKey): readonly s
   const [message] = byKey.get(key) ?? [];
   if (message === undefined) return [`there is no message of ${key}`];
   const live = buttonsOf(message).filter(({ action }) => ANSWERS.includes(action));
-  const asks = isAsked(run, record);
+  const isPending = isAwaitingApproval(run, record);
   // A gate that closed without passing gives its reason instead, because its votes count for nothing.
-  const votes = asks || record.outcome === "agreed" ? gate.votes : [];
+  const votes = isPending || record.outcome === "agreed" ? gate.votes : [];
   const unnamed = votes.filter(({ by }) => !saysText(message, by.name)).map(({ by }) => by.name);
   return [
-    ...(asks && !live.some(({ value }) => value === writeValue(run.id, gate.id)) ? [`${key} has no buttons`] : []),
-    ...(!asks && live.length > 0 ? [`${key} is ${record.outcome} and has live buttons`] : []),
-    ...(!asks && !saysText(message, outcomeHead(record)) ? [`${key} does not say ${outcomeHead(record)}`] : []),
+    ...(isPending && !live.some(({ value }) => value === writeValue(run.id, gate.id)) ? [`${key} has no buttons`] : []),
+    ...(!isPending && live.length > 0 ? [`${key} is ${record.outcome} and has live buttons`] : []),
+    ...(!isPending && !saysText(message, outcomeHead(record)) ? [`${key} does not say ${outcomeHead(record)}`] : []),
     ...unnamed.map((name) => `${key} does not name ${name}`),
   ];
 }
@@ -82,8 +82,8 @@ function gateUntruths(run: AnyRun, record: GateRecord, byKey: ByKey): readonly s
 /** Work for a person has buttons while the run is at it, and only then. */
 function workUntruths(run: AnyRun, byKey: ByKey): readonly string[] {
   const at = run.status === "open" && run.phase.name === "manual" ? run.phase.step : undefined;
-  const asked = [...byKey].filter(([key]) => key.startsWith(`${KEYS.run(run.id)}manual:`));
-  const live = asked.flatMap(([key, found]) =>
+  const prompts = [...byKey].filter(([key]) => key.startsWith(`${KEYS.run(run.id)}manual:`));
+  const live = prompts.flatMap(([key, found]) =>
     found.flatMap(buttonsOf).flatMap(({ action, value }) => (action === ACTIONS.manualDone ? [{ key, value }] : [])),
   );
   const stale = live.filter(({ value }) => at === undefined || value !== writeValue(run.id, at));

@@ -94,20 +94,22 @@ describe("snapshots in trouble", () => {
       const bucket = await newBucket();
       const storage = world.storageOf(bucketAt(moto.endpoint, bucket));
       const reached = Promise.withResolvers<void>();
-      await using proxy = await serveHttp((response, asked) =>
-        request.test(`${asked.method} ${asked.url}`) ? reached.resolve() : relay(moto.endpoint, asked, response),
+      await using proxy = await serveHttp((response, incoming) =>
+        request.test(`${incoming.method} ${incoming.url}`)
+          ? reached.resolve()
+          : relay(moto.endpoint, incoming, response),
       );
       await using killed = await world.serve([taking(bucketAt(proxy.endpoint, bucket), ONCE)]);
       await reached.promise;
       await killed.kill("SIGKILL");
       expect(await wholeSnapshotsIn(storage)).toHaveLength(visible);
-      const asked = world.gate.asked.length;
+      const incoming = world.gate.asked.length;
 
       await using _again = await world.serve([taking(bucketAt(moto.endpoint, bucket), ONCE)]);
       await waitFor("the pointer", async () => (await keysIn(storage)).find((key) => key.endsWith("latest.snap")));
 
       await expectOneSnapshot(storage);
-      expect(world.gate.asked.length - asked).toBe(1 - visible);
+      expect(world.gate.asked.length - incoming).toBe(1 - visible);
       expect(await unfinishedIn(bucket)).toEqual([]);
     });
 
@@ -117,14 +119,14 @@ describe("snapshots in trouble", () => {
       ["falls silent", undefined, "timeout", /made no progress for 15s|no answer/u],
     ] as const)(
       "fails with bucket, key and cause if S3 %s in mid-upload, and is tried again",
-      async (_fault, answer, reason, cause) => {
+      async (_fault, respond, reason, cause) => {
         const bucket = await newBucket();
         const storage = world.storageOf(bucketAt(moto.endpoint, bucket));
         let isBroken = true;
-        await using proxy = await serveHttp((response, asked) => {
-          if (!isBroken || asked.url?.includes("partNumber=2") !== true) relay(moto.endpoint, asked, response);
-          else if (answer !== undefined)
-            asked.resume().on("end", () => response.writeHead(answer[0]).end(errorBody(answer[1])));
+        await using proxy = await serveHttp((response, incoming) => {
+          if (!isBroken || incoming.url?.includes("partNumber=2") !== true) relay(moto.endpoint, incoming, response);
+          else if (respond !== undefined)
+            incoming.resume().on("end", () => response.writeHead(respond[0]).end(errorBody(respond[1])));
         });
         await using served = await world.serve([taking(bucketAt(proxy.endpoint, bucket), "15s")]);
 
@@ -296,7 +298,7 @@ describe("snapshots in trouble", () => {
       await expectOneSnapshot(world.storageOf(disk));
     });
 
-    it("gives no snapshot from a node that lost the lead just before it was asked", async () => {
+    it("gives no snapshot from a node that lost leadership just before the request", async () => {
       await using world = await startWorld({ product, nodes: 3 });
       const disk = await world.directory();
       const former = await world.cluster.activeNode();
@@ -307,9 +309,9 @@ describe("snapshots in trouble", () => {
           "another leader",
           async () => (await world.cluster.activeNode()).name !== former.name || undefined,
         );
-        // Only once it has caught up does OpenBao's standby answer by itself.
-        const ask = async () => (await world.cluster.call(former, "GET", "sys/storage/raft/snapshot")).statusCode;
-        await waitFor("its answer", async () => (await ask()) === (product === "openbao" ? 200 : 307) || undefined);
+        // Only once it has caught up does OpenBao's standby respond by itself.
+        const request = async () => (await world.cluster.call(former, "GET", "sys/storage/raft/snapshot")).statusCode;
+        await waitFor("its answer", async () => (await request()) === (product === "openbao" ? 200 : 307) || undefined);
       };
       await using served = await world.serve([taking(disk, ONCE)]);
       expect(await logged(served, /a scheduled snapshot failed/u)).toMatch(
@@ -325,12 +327,12 @@ describe("snapshots in trouble", () => {
       const extraConfig = `listener "tcp" {\n address = "127.0.0.1:${port}"\n cluster_address = "127.0.0.1:0"\n tls_disable = true\n http_write_timeout = "5s"\n}`;
       await using world = await startWorld({ product, nodes: 1, extraConfig });
       await fill(world.cluster, 20);
-      await using slow = await serveHttp((response, asked) =>
+      await using slow = await serveHttp((response, incoming) =>
         relay(
           `http://127.0.0.1:${port}`,
-          asked,
+          incoming,
           response,
-          async (passed) => await delay(passed === 0 && asked.url?.endsWith("/snapshot") === true ? 10_000 : 0),
+          async (passed) => await delay(passed === 0 && incoming.url?.endsWith("/snapshot") === true ? 10_000 : 0),
         ),
       );
       const disk = await world.directory();

@@ -19,7 +19,7 @@ import {
   type World,
 } from "./world.ts";
 
-type Answer = {
+type CommandOutput = {
   readonly cluster_id: string;
   readonly version: string;
   readonly data: { readonly role_id: string; readonly secret_id: string; readonly keys: readonly string[] };
@@ -33,7 +33,7 @@ describeOnBoth(["vault", "openbao"], "snapshots of a real cluster", (product) =>
   afterAll(async () => await world[Symbol.asyncDispose]());
 
   const call = async (method: string, path: string, body?: object) =>
-    (await world.cluster.call(await world.cluster.activeNode(), method, path, body)).body as Answer;
+    (await world.cluster.call(await world.cluster.activeNode(), method, path, body)).body as CommandOutput;
   const sealwatch = async (args: readonly string[], signal = new AbortController().signal) => {
     const [out, err]: [string[], string[]] = [[], []];
     const print = (lines: string[]) => (line: string) => void lines.push(line);
@@ -143,7 +143,7 @@ describeOnBoth(["vault", "openbao"], "snapshots of a real cluster", (product) =>
     release();
   });
 
-  it("are not asked of a cluster with another id", async () => {
+  it("are not requested from a cluster with another id", async () => {
     const disk = await world.directory();
     const nodes = [{ name: "vault-0", address: world.cluster.node("vault-0").address }];
     const clusters = [{ name: "prod", clusterId: "11111111-another", nodes, backups: [taking(disk, ONCE)] }];

@@ -125,17 +125,17 @@ async function serveGate(node: string, address: string, gate: Gate): Promise<Fau
   });
 }
 
-/** Passes a request on, and breaks the answer off where the server does. */
+/** Forwards a request, and truncates the response where the server does. */
 export function relay(
   address: string,
   request: IncomingMessage,
   response: ServerResponse,
   beforePiece?: (passed: number) => Promise<void>,
 ): void {
-  const answer = async (answered: IncomingMessage): Promise<void> => {
-    response.writeHead(answered.statusCode ?? 502, answered.headers).flushHeaders();
+  const relayResponse = async (upstream: IncomingMessage): Promise<void> => {
+    response.writeHead(upstream.statusCode ?? 502, upstream.headers).flushHeaders();
     let passed = 0;
-    for await (const piece of answered as AsyncIterable<Buffer>) {
+    for await (const piece of upstream as AsyncIterable<Buffer>) {
       await beforePiece?.(passed);
       passed += piece.length;
       await new Promise((resolve) => void response.write(piece, resolve));
@@ -143,8 +143,8 @@ export function relay(
     response.end();
   };
   const { method, headers, url } = request;
-  const sent = forward(`${address}${url}`, { method, headers, agent: false }, (answered) => {
-    answer(answered).catch(() => response.destroy());
+  const sent = forward(`${address}${url}`, { method, headers, agent: false }, (upstream) => {
+    relayResponse(upstream).catch(() => response.destroy());
   });
   sent.on("error", () => response.destroy());
   response.on("close", () => sent.destroy());

@@ -34,10 +34,10 @@ async function machinesOf(cluster: OpenBaoCluster, held: AsyncDisposableStack): 
       slowness.use(slowDownDisk(leader.pid ?? 0, 150));
     },
     unsealed: async () => {
-      const answers = await Promise.all(
+      const responses = await Promise.all(
         cluster.nodes.map(async (node) => await cluster.call(node, "GET", "sys/health")),
       );
-      return cluster.nodes.filter((_node, index) => answers[index]?.status !== 503).map(({ name }) => name);
+      return cluster.nodes.filter((_node, index) => responses[index]?.status !== 503).map(({ name }) => name);
     },
   };
 }

@@ -18,10 +18,10 @@ function machinesOf({ cluster }: PlaysWorld): Machines {
     install: (node) => cluster.setVersion(node, "2.7.3"),
     slowDisk: (isSlow) => cluster.setSlowness(isSlow ? "disk" : "none"),
     unsealed: async () => {
-      const answers = await Promise.all(
+      const responses = await Promise.all(
         cluster.nodes.map(async ({ address }) => await fetch(`${address}/v1/sys/health`, { method: "HEAD" })),
       );
-      return cluster.nodes.filter((_node, index) => answers[index]?.status !== 503).map(({ name }) => name);
+      return cluster.nodes.filter((_node, index) => responses[index]?.status !== 503).map(({ name }) => name);
     },
   };
 }

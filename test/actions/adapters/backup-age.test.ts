@@ -20,16 +20,16 @@ function listing(modifiedMs?: number): BackupListing {
 }
 
 /** A destination that gives these listings one after the other; a failure is thrown, and what hangs ends with its signal. */
-function destination(name: string, ...answers: (BackupListing | FailureError | Promise<BackupListing>)[]) {
-  const asked: AbortSignal[] = [];
+function destination(name: string, ...results: (BackupListing | FailureError | Promise<BackupListing>)[]) {
+  const calls: AbortSignal[] = [];
   const list: BackupDestination["list"] = async (signal) => {
-    const answer = answers[Math.min(asked.length, answers.length - 1)];
-    asked.push(signal);
-    if (answer instanceof FailureError) throw answer;
-    if (answer === undefined) throw new Error("there is no answer");
-    return await answer;
+    const result = results[Math.min(calls.length, results.length - 1)];
+    calls.push(signal);
+    if (result instanceof FailureError) throw result;
+    if (result === undefined) throw new Error("there is no answer");
+    return await result;
   };
-  return { name, list, asked };
+  return { name, list, asked: calls };
 }
 
 function opened(...destinations: readonly ReturnType<typeof destination>[]) {
@@ -122,7 +122,7 @@ describe("the newest backup", () => {
     expect(await age.newest("prod", { signal: NEVER })).toMatchObject({ found: { at: 1000 } });
   });
 
-  it("is given up with the signal while the listing goes on for whoever asks next", async () => {
+  it("stops waiting on abort, while the listing continues for the next caller", async () => {
     const slow = Promise.withResolvers<BackupListing>();
     const nas = destination("nas", slow.promise);
     const { age } = opened(nas);
@@ -143,10 +143,10 @@ describe("the newest backup", () => {
     const nas = destination("nas", Promise.withResolvers<BackupListing>().promise);
     const { age } = opened(nas);
     const abort = new AbortController();
-    const asked = age.newest("prod", { signal: abort.signal }).catch(() => undefined);
+    const pending = age.newest("prod", { signal: abort.signal }).catch(() => undefined);
     age.close();
     expect(nas.asked[0]?.aborted).toBe(true);
     abort.abort();
-    await asked;
+    await pending;
   });
 });

@@ -17,8 +17,8 @@ import { broken, createRealWorld, textOf, type RealAction, type RealWorld } from
 const LEASES = FULL_RUN ? 5000 : 1500;
 /** OpenBao revokes some 80 leases a second on a slow disk. */
 const REVOKED_MS = 180_000;
-/** Nobody waits for its answer: the server goes on, and the list of the leases tells how far it is. */
-const ASKED_MS = 5000;
+/** The response is not awaited: the server continues, and the list of leases shows its progress. */
+const REQUEST_TIMEOUT_MS = 5000;
 
 describeWith(["openbao", "openssl"], "the actions on a real OpenBao cluster", () => {
   let server: OpenBaoCluster;
@@ -37,7 +37,7 @@ describeWith(["openbao", "openssl"], "the actions on a real OpenBao cluster", ()
   const root = async (method: string, path: string, body?: unknown): Promise<unknown> =>
     (await server.call(await server.activeNode(), method, path, body)).body;
 
-  /** A change that the server answers well and does not make: the probe must not see it as made. */
+  /** A change that the server acknowledges but does not make: the probe must not see it as made. */
   const catchesTheLie = async (action: RealAction, method: string, path: RegExp): Promise<void> => {
     await world.whileLying({ method, path, answer: "204" }, async () => void (await action.perform()));
     expect(await action.probe()).toMatchObject({ verdict: "not-done" });
@@ -108,8 +108,8 @@ describeWith(["openbao", "openssl"], "the actions on a real OpenBao cluster", ()
     await catchesTheLie(revoke, "PUT", /(?:renew|revoke)-accessor/u);
     expect(await revoke.perform()).toEqual({ display_name: "token-ci", path: "auth/token/create" });
     expect(await revoke.probe()).toMatchObject({ verdict: "done" });
-    const asked = await server.call(await server.activeNode(), "GET", "auth/token/lookup-self", undefined, token);
-    expect(asked.statusCode).toBe(403);
+    const response = await server.call(await server.activeNode(), "GET", "auth/token/lookup-self", undefined, token);
+    expect(response.statusCode).toBe(403);
     expect(broken(await revoke.preconditions())).toEqual(["token"]);
     await expect(revoke.perform()).rejects.toMatchObject({ reason: "not-found" });
   });
@@ -136,8 +136,8 @@ describeWith(["openbao", "openssl"], "the actions on a real OpenBao cluster", ()
     );
     await catchesTheLie(revoke, "PUT", /revoke-prefix/u);
 
-    const answer = await revoke.perform(ASKED_MS).catch((error: unknown) => error);
-    if (answer instanceof Error) expect(answer).toMatchObject({ reason: "timeout" });
+    const result = await revoke.perform(REQUEST_TIMEOUT_MS).catch((error: unknown) => error);
+    if (result instanceof Error) expect(result).toMatchObject({ reason: "timeout" });
     const { evidence: atWork } = await waitFor("leases grow fewer", async () => {
       const seen = await revoke.probe();
       return seen.verdict === "not-done" ? undefined : seen;

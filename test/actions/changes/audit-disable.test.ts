@@ -1,9 +1,9 @@
 import { describe, expect, it } from "@jest/globals";
-import { askAction, changed } from "../ask-action.ts";
+import { bindAction, changed } from "../bind-action.ts";
 import { createFakeCluster, type FakeCluster } from "../fake-cluster.ts";
 import { replicating } from "../replicating.ts";
 
-const disable = askAction("vault.audit-disable", { device: "file" });
+const disable = bindAction("vault.audit-disable", { device: "file" });
 const well = (): FakeCluster => createFakeCluster(["active", "standby", "standby"]);
 const withDevices = (...paths: readonly string[]): FakeCluster =>
   changed(
@@ -31,7 +31,7 @@ describe("vault.audit-disable", () => {
       await new Promise(setImmediate);
       fake.streams.set("sys/metrics", "vault_audit_sink_failure 3\n");
     };
-    const { text } = await askAction("vault.audit-disable", { device: "file" }, { pause }).fact(fake, "another");
+    const { text } = await bindAction("vault.audit-disable", { device: "file" }, { pause }).fact(fake, "another");
     expect(text).toContain("Unless socket/ is really being written, Vault refuses EVERY request");
   });
 
@@ -83,7 +83,7 @@ describe("vault.audit-disable", () => {
     expect(on.changes).toEqual([]);
   });
 
-  it("is proven by the list, not by the answer", async () => {
+  it("is proven by the list, not by the response", async () => {
     const fake = Object.assign(well(), { lies: true });
     expect(await disable.perform(fake)).toEqual({ disabled: "file" });
     expect(await disable.probe(fake)).toEqual({

@@ -15,7 +15,7 @@ describeWith(["openbao", "openssl"], "vault.audit-disable on a real OpenBao whos
     await allowDevicesByApi(node);
     await using world = await createRealWorld(server);
     for (const name of ["one", "two"]) {
-      // OpenBao answers 400 in the first moments of a leader.
+      // OpenBao returns 400 in the first moments of a leader.
       await waitFor(`the device ${name}`, async () => {
         const options = { file_path: `${name}.log` };
         const made = await server.call(node, "PUT", `sys/audit/${name}`, { type: "file", options });

@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import type { RestoreDrills } from "../../../src/actions/services.ts";
 import { FailureError } from "../../../src/lib/failure.ts";
 import { guardServices } from "../../../src/runs/runner/check-before-call.ts";
-import { askAction } from "../ask-action.ts";
+import { bindAction } from "../bind-action.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 
 const RECORD = { startedAt: 1000, durationMs: 9000, passed: true, snapshot: "a.snap", summary: "It was restored." };
@@ -15,7 +15,7 @@ const DRILLS: RestoreDrills = {
 
 const well = () => createFakeCluster(["active", "standby", "standby"]);
 const drilling = (drills: Partial<RestoreDrills> = {}) =>
-  askAction("backup.restore-drill", { destination: "nightly" }, { restoreDrills: { ...DRILLS, ...drills } });
+  bindAction("backup.restore-drill", { destination: "nightly" }, { restoreDrills: { ...DRILLS, ...drills } });
 
 describe("backup.restore-drill", () => {
   it("asks for no approval where the scratch server could not be isolated", async () => {
@@ -73,7 +73,7 @@ describe("backup.restore-drill", () => {
       throw new Error("the run was aborted");
     });
 
-    const performing = askAction("backup.restore-drill", { destination: "nightly" }, guarded).perform(well());
+    const performing = bindAction("backup.restore-drill", { destination: "nightly" }, guarded).perform(well());
 
     await expect(performing).rejects.toThrow("the run was aborted");
     expect(drills).toBe(0);

@@ -1,18 +1,18 @@
 import { describe, expect, it } from "@jest/globals";
 import { databaseReconnect } from "../../../src/actions/changes/database-reconnect.ts";
 import { contextOf } from "../../contracts/action.contract.ts";
-import { askAction, changed } from "../ask-action.ts";
+import { bindAction, changed } from "../bind-action.ts";
 import { createFakeCluster, type FakeCluster } from "../fake-cluster.ts";
 
 const ORDERS = { mount: "database", connection: "orders" };
 const well = (): FakeCluster => createFakeCluster(["active"]);
-const answering = (path: string, data: object | undefined): FakeCluster =>
+const respondingWith = (path: string, data: object | undefined): FakeCluster =>
   changed(well(), (fake) => void fake.answers.set(`database/${path}`, data && { data }));
 const connection = (details: object, rest: object = {}): FakeCluster =>
-  answering("config/orders", { plugin_name: "a-plugin", connection_details: details, ...rest });
+  respondingWith("config/orders", { plugin_name: "a-plugin", connection_details: details, ...rest });
 
 describe("vault.database-rotate-root", () => {
-  const rotate = askAction("vault.database-rotate-root", { ...ORDERS, user: "vault" });
+  const rotate = bindAction("vault.database-rotate-root", { ...ORDERS, user: "vault" });
 
   it("calls the connection's path once", async () => {
     const fake = well();
@@ -22,7 +22,7 @@ describe("vault.database-rotate-root", () => {
   });
 
   it.each([
-    { name: "the connection is gone", fake: answering("config/orders", undefined), broken: "user" },
+    { name: "the connection is gone", fake: respondingWith("config/orders", undefined), broken: "user" },
     { name: "it has another user", fake: connection({ username: "postgres" }), broken: "user" },
     {
       name: "its URL holds the password",
@@ -31,7 +31,7 @@ describe("vault.database-rotate-root", () => {
     },
     {
       name: "a static role manages its user",
-      fake: answering("static-roles/app", { username: "vault", db_name: "orders" }),
+      fake: respondingWith("static-roles/app", { username: "vault", db_name: "orders" }),
       broken: "alone",
     },
   ])("is refused when $name", async ({ fake, broken }) => {
@@ -42,7 +42,7 @@ describe("vault.database-rotate-root", () => {
     "refuses %o, which is another path",
     async (odd) => {
       const fake = well();
-      const elsewhere = askAction("vault.database-rotate-root", { ...ORDERS, user: "vault", ...odd });
+      const elsewhere = bindAction("vault.database-rotate-root", { ...ORDERS, user: "vault", ...odd });
       await expect(elsewhere.perform(fake)).rejects.toMatchObject({ reason: "refused" });
       expect(fake.calls).toEqual([]);
     },
@@ -55,10 +55,10 @@ describe("vault.database-reconnect", () => {
     (await databaseReconnect.probe(contextOf(fake), ORDERS, { at: 0, isAnswered })).verdict;
 
   it("is refused if Vault would not log in", async () => {
-    expect(await askAction("vault.database-reconnect", ORDERS).broken(unverified())).toEqual(["verifies"]);
+    expect(await bindAction("vault.database-reconnect", ORDERS).broken(unverified())).toEqual(["verifies"]);
   });
 
-  it("counts only a good answer for a connection that verifies as a login", async () => {
+  it("counts only a successful response for a connection that verifies as a login", async () => {
     expect(await verdictOn(well(), true)).toBe("done");
     expect(await verdictOn(well(), false)).toBe("not-done");
     expect(await verdictOn(unverified(), true)).toBe("not-done");

@@ -4,7 +4,7 @@ import type { ActionServices, ExecCommand, ProcessEnd } from "../../../src/actio
 import { systemClock } from "../../../src/app/system.ts";
 import { guardServices } from "../../../src/runs/runner/check-before-call.ts";
 import { settle } from "../../contracts/action.contract.ts";
-import { askAction } from "../ask-action.ts";
+import { bindAction } from "../bind-action.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 
 const COMMAND: ExecCommand = {
@@ -38,8 +38,8 @@ function world(command: Partial<ExecCommand> = {}, ends: Partial<ProcessEnd> = {
 }
 
 const well = () => createFakeCluster(["active", "standby", "standby"]);
-const ask = ({ services }: World, input: { name?: string; node?: string } = { node: "vault-2" }) =>
-  askAction("exec.run", { name: "restart-vault", ...input }, services);
+const bind = ({ services }: World, input: { name?: string; node?: string } = { node: "vault-2" }) =>
+  bindAction("exec.run", { name: "restart-vault", ...input }, services);
 
 describe("exec.run", () => {
   it("gives the gate the command as its call, and the description as its cost", () => {
@@ -52,7 +52,7 @@ describe("exec.run", () => {
   });
 
   it("shows the exact arguments, which are what people approve", async () => {
-    expect(await ask(world()).fact(well(), "command")).toEqual({
+    expect(await bind(world()).fact(well(), "command")).toEqual({
       name: "command",
       ok: true,
       value: {
@@ -65,18 +65,18 @@ describe("exec.run", () => {
 
   it("runs just these, and gives what came of it", async () => {
     const held = world({}, { output: "restarted\n" });
-    expect(await ask(held).perform(well())).toEqual({ exit_code: 0, output: "restarted\n", cut: false });
+    expect(await bind(held).perform(well())).toEqual({ exit_code: 0, output: "restarted\n", cut: false });
     expect(held.ran).toEqual([["/usr/bin/ssh", "https://vault-2.example:8200", "restart now", "vault-2", "prod"]]);
   });
 
   it("works while nobody leads and every node is down", async () => {
     const down = createFakeCluster(["unreachable", "unreachable", "unreachable"]);
-    expect(await ask(world()).broken(down)).toEqual([]);
-    expect(await ask(world()).perform(down)).toMatchObject({ exit_code: 0 });
+    expect(await bind(world()).broken(down)).toEqual([]);
+    expect(await bind(world()).perform(down)).toMatchObject({ exit_code: 0 });
   });
 
   it("is refused for a program that is not there", async () => {
-    expect(await ask(world({}, {}, false)).broken(well())).toEqual(["program"]);
+    expect(await bind(world({}, {}, false)).broken(well())).toEqual(["program"]);
   });
 
   const refused: readonly { name: string; held: World; input: { name?: string; node?: string }; says: string }[] = [
@@ -96,7 +96,7 @@ describe("exec.run", () => {
   ];
   it.each(refused)("is refused with $name", async ({ held, input, says }) => {
     for (const part of ["facts", "perform", "probe"] as const)
-      expect(await settle(ask(held, input)[part](well()))).toMatchObject({
+      expect(await settle(bind(held, input)[part](well()))).toMatchObject({
         reason: "refused",
         message: expect.stringContaining(says),
       });
@@ -108,13 +108,13 @@ describe("exec.run", () => {
     const odd = { ...fake.cluster.node("vault-2"), name: "-oProxyCommand=x" };
     Object.assign(fake.cluster, { node: () => odd });
     const held = world();
-    expect(await settle(ask(held).perform(fake))).toMatchObject({ message: expect.stringContaining("as an option") });
+    expect(await settle(bind(held).perform(fake))).toMatchObject({ message: expect.stringContaining("as an option") });
     expect(held.ran).toEqual([]);
   });
 
   it("says what to configure when nothing is", async () => {
-    const asked = askAction("exec.run", { name: "restart-vault" }, { exec: undefined } as unknown as ActionServices);
-    expect(await settle(asked.facts(well()))).toMatchObject({
+    const action = bindAction("exec.run", { name: "restart-vault" }, { exec: undefined } as unknown as ActionServices);
+    expect(await settle(action.facts(well()))).toMatchObject({
       reason: "refused",
       message: "cannot run a program for prod: none is configured; name it under exec",
     });
@@ -140,7 +140,7 @@ describe("exec.run", () => {
       says: "timed out and was stopped; check",
     },
   ])("does not say that nothing was done when $name ended it", async ({ ends, reason, says }) => {
-    expect(await settle(ask(world({}, ends)).perform(well()))).toMatchObject({
+    expect(await settle(bind(world({}, ends)).perform(well()))).toMatchObject({
       reason,
       retryable: false,
       message: expect.stringContaining(says),
@@ -155,13 +155,13 @@ describe("exec.run", () => {
     { name: "a signal", ends: { exitCode: -1, endedBy: "SIGKILL" }, verdict: "unknown" },
   ])("has its effect decided by the exit code of verify: $name", async ({ ends, verdict }) => {
     const held = world({}, ends);
-    expect(await ask(held).probe(well())).toMatchObject({ verdict });
+    expect(await bind(held).probe(well())).toMatchObject({ verdict });
     expect(held.ran).toEqual([["/usr/bin/is-up", "vault-2"]]);
   });
 
   it("leaves it to people when nothing verifies its effect", async () => {
     const held = world({ verify: undefined });
-    expect(await ask(held).probe(well())).toEqual({
+    expect(await bind(held).probe(well())).toEqual({
       verdict: "unknown",
       evidence: "restart-vault has no `verify`: check whether it took effect",
     });
@@ -171,8 +171,8 @@ describe("exec.run", () => {
   it("starts nothing once the run has withdrawn the call; the probe needs no permission", async () => {
     const held = world();
     const services = guardServices(held.services, async () => await Promise.reject(new Error("the run was ended")));
-    await expect(ask({ ...held, services }).perform(well())).rejects.toThrow("the run was ended");
+    await expect(bind({ ...held, services }).perform(well())).rejects.toThrow("the run was ended");
     expect(held.ran).toEqual([]);
-    expect(await ask({ ...held, services }).probe(well())).toMatchObject({ verdict: "done" });
+    expect(await bind({ ...held, services }).probe(well())).toMatchObject({ verdict: "done" });
   });
 });

@@ -7,7 +7,7 @@ import { guardServices } from "../../../src/runs/runner/check-before-call.ts";
 import { switched } from "../../../src/sandbox/kubernetes/simulated-workload.ts";
 import { exampleOf } from "../../contracts/action-examples.ts";
 import { contextOf, settle } from "../../contracts/action.contract.ts";
-import { askAction, changed } from "../ask-action.ts";
+import { bindAction, changed } from "../bind-action.ts";
 import { createFakeCluster, type FakeState } from "../fake-cluster.ts";
 import { createFakeKubernetes, type FakeKubernetes } from "../fake-kubernetes.ts";
 
@@ -16,9 +16,9 @@ const POD = { node: "vault-2", uid: "pod-3" };
 const CLAIM = { node: "vault-2", uid: "claim-6" };
 const withoutTarget = () => changed(well(), (fake) => void (fake.node("vault-2").member = false));
 
-function ask(name: string, input: Values, given: FakeKubernetes = {}) {
+function bind(name: string, input: Values, given: FakeKubernetes = {}) {
   const { workload, state } = createFakeKubernetes(given);
-  return { ...askAction(`kubernetes.${name}`, input, { workload: () => workload }), state, workload };
+  return { ...bindAction(`kubernetes.${name}`, input, { workload: () => workload }), state, workload };
 }
 
 describe("kubernetes.restart-pod", () => {
@@ -84,28 +84,28 @@ describe("kubernetes.restart-pod", () => {
       broken: ["pod"],
     },
   ])("finds $broken broken for $when", async ({ states, given, input, broken }) => {
-    expect(await ask("restart-pod", { ...POD, ...input }, given).broken(createFakeCluster(states))).toEqual(broken);
+    expect(await bind("restart-pod", { ...POD, ...input }, given).broken(createFakeCluster(states))).toEqual(broken);
   });
 
   it("restarts a node that raft has removed, although the two voters that are left forbid their own restart", async () => {
-    expect(await ask("restart-pod", POD).broken(withoutTarget())).toEqual([]);
+    expect(await bind("restart-pod", POD).broken(withoutTarget())).toEqual([]);
   });
 
   it("needs no token for a node that says that it is sealed", async () => {
     const fake = createFakeCluster(["active", "standby", "sealed"]);
-    await ask("restart-pod", POD).facts(fake);
+    await bind("restart-pod", POD).facts(fake);
     expect(fake.calls.flatMap(({ reads }) => reads ?? [])).toEqual([]);
   });
 
-  it("waits for a pod that stays terminating, and does not ask to evict it again", async () => {
-    const action = ask("restart-pod", POD, { stranded: ["server-2"] });
+  it("waits for a pod that stays terminating, and does not evict it again", async () => {
+    const action = bind("restart-pod", POD, { stranded: ["server-2"] });
     await action.perform(well());
     expect(await action.probe(well())).toMatchObject({ verdict: "under-way" });
     expect(await action.broken(well())).toContain("pod");
   });
 
   it("knows that nothing was sent if the API server is away before the call, and knows nothing afterwards", async () => {
-    const action = ask("restart-pod", POD, { isApiUp: false });
+    const action = bind("restart-pod", POD, { isApiUp: false });
     expect(await settle(action.perform(well()))).toMatchObject({ reason: "refused" });
     expect(await action.probe(well())).toMatchObject({ verdict: "unknown" });
   });
@@ -113,12 +113,12 @@ describe("kubernetes.restart-pod", () => {
 
 describe("kubernetes.delete-volume", () => {
   it("needs a leader, the same claim, and a raft that does not list the node", async () => {
-    expect(await ask("delete-volume", CLAIM).broken(withoutTarget())).toEqual([]);
-    expect(await ask("delete-volume", CLAIM).broken(well())).toEqual(["member"]);
-    expect(await ask("delete-volume", CLAIM).broken(createFakeCluster(["sealed", "sealed", "sealed"]))).toEqual([
+    expect(await bind("delete-volume", CLAIM).broken(withoutTarget())).toEqual([]);
+    expect(await bind("delete-volume", CLAIM).broken(well())).toEqual(["member"]);
+    expect(await bind("delete-volume", CLAIM).broken(createFakeCluster(["sealed", "sealed", "sealed"]))).toEqual([
       "leader",
     ]);
-    expect(await ask("delete-volume", { ...CLAIM, uid: "claim-5" }).broken(withoutTarget())).toEqual(["claim"]);
+    expect(await bind("delete-volume", { ...CLAIM, uid: "claim-5" }).broken(withoutTarget())).toEqual(["claim"]);
   });
 
   it("deletes nothing if the node may be a member under another id", async () => {
@@ -126,7 +126,7 @@ describe("kubernetes.delete-volume", () => {
       well(),
       (held) => void Object.assign(held.node("vault-2"), { configuredId: "x", host: "elsewhere" }),
     );
-    const action = ask("delete-volume", CLAIM);
+    const action = bind("delete-volume", CLAIM);
     expect(await settle(action.perform(fake))).toMatchObject({ reason: "refused" });
     expect(action.state.claims.get("server-2")).toMatchObject({ isTerminating: false });
   });
@@ -140,8 +140,8 @@ describe.each([
   const input = { node: "server-2", uid };
 
   it("evaluates it as that node", async () => {
-    expect(await ask(name, input).broken(led())).toEqual([fact]);
-    expect(await ask(name, input).facts(led())).toEqual(await ask(name, { node: "vault-2", uid }).facts(led()));
+    expect(await bind(name, input).broken(led())).toEqual([fact]);
+    expect(await bind(name, input).facts(led())).toEqual(await bind(name, { node: "vault-2", uid }).facts(led()));
   });
 
   it.each([
@@ -151,12 +151,12 @@ describe.each([
     ["the pods are swapped", { "vault-0": "server-0", "vault-1": "server-2", "vault-2": "server-1" }],
   ])("refuses it if in the configuration %s", async (_how, pods) => {
     const fake = changed(led(), (held) => void (held.node("vault-2").host = "server-2.internal"));
-    const action = ask(name, input, { settings: { pods: new Map(Object.entries(pods)) } });
+    const action = bind(name, input, { settings: { pods: new Map(Object.entries(pods)) } });
     await expect(action.facts(fake)).rejects.toThrow("cannot tell whose pod server-2 is");
   });
 
   it("changes no StatefulSet that may be another cluster's", async () => {
-    const action = ask(name, input, { settings: { doubt: "it may be that of staging" } });
+    const action = bind(name, input, { settings: { doubt: "it may be that of staging" } });
     expect(await action.broken(withoutTarget())).toEqual(["permitted"]);
     await expect(action.perform(withoutTarget())).rejects.toThrow("it may be that of staging");
   });
@@ -165,23 +165,23 @@ describe.each([
 describe("kubernetes.scale-to-zero", () => {
   const alone = { settings: { selfHealing: [] } };
 
-  it("asks no node, so that it works when Vault does not", async () => {
+  it("calls no node, so that it works when Vault does not", async () => {
     const fake = createFakeCluster(["hanging", "hanging", "hanging"]);
-    const action = ask("scale-to-zero", {}, alone);
+    const action = bind("scale-to-zero", {}, alone);
     expect(await action.broken(fake)).toEqual([]);
     expect(await action.perform(fake)).toEqual({ from: 3 });
     expect(await action.probe(fake)).toMatchObject({ verdict: "done" });
   });
 
   it("never scales a StatefulSet that would delete its claims, also if that was set after the approval", async () => {
-    const action = ask("scale-to-zero", {}, { ...alone, deletesClaimsWhenScaled: true });
+    const action = bind("scale-to-zero", {}, { ...alone, deletesClaimsWhenScaled: true });
     expect(await action.broken(well())).toEqual(["volumes"]);
     expect(await settle(action.perform(well()))).toMatchObject({ reason: "refused" });
     expect(action.state.conditions.replicas).toBe(3);
   });
 
   it("is not done while a pod on a lost host may still run", async () => {
-    const action = ask("scale-to-zero", {}, { ...alone, stranded: ["server-1"] });
+    const action = bind("scale-to-zero", {}, { ...alone, stranded: ["server-1"] });
     await action.perform(well());
     expect(await action.probe(well())).toEqual({
       verdict: "under-way",
@@ -190,14 +190,14 @@ describe("kubernetes.scale-to-zero", () => {
   });
 
   it("warns of a manager that it cannot stop", async () => {
-    const fact = await ask("scale-to-zero", {}, { ...alone, managers: ["Flux"] }).fact(well(), "self-healing");
+    const fact = await bind("scale-to-zero", {}, { ...alone, managers: ["Flux"] }).fact(well(), "self-healing");
     expect(fact).toMatchObject({ ok: true, text: expect.stringContaining("Flux, which may scale it up again") });
   });
 });
 
 describe("kubernetes.scale-up", () => {
   it("never scales down", async () => {
-    const action = ask("scale-up", { replicas: 2 });
+    const action = bind("scale-up", { replicas: 2 });
     expect(await action.broken(well())).toEqual(["replicas"]);
     expect(await settle(action.perform(well()))).toMatchObject({ reason: "refused" });
   });
@@ -206,7 +206,7 @@ describe("kubernetes.scale-up", () => {
     { emptied: false, broken: ["quorum"] },
     { emptied: true, broken: [] },
   ])("starts one pod of three only if the volumes were emptied: $emptied", async ({ emptied, broken }) => {
-    const action = ask("scale-up", { replicas: 1, emptied });
+    const action = bind("scale-up", { replicas: 1, emptied });
     action.state.conditions.replicas = 0;
     expect(await action.broken(well())).toEqual(broken);
   });
@@ -215,7 +215,7 @@ describe("kubernetes.scale-up", () => {
 describe("kubernetes.stop-self-healing", () => {
   it("does not say that nothing was changed when it fails at the second", async () => {
     const selfHealing = (["argocd", "operator"] as const).map((kind) => ({ kind, namespace: "ops", name: "vault" }));
-    const action = ask("stop-self-healing", {}, { settings: { selfHealing }, denied: ["patch deployments/scale"] });
+    const action = bind("stop-self-healing", {}, { settings: { selfHealing }, denied: ["patch deployments/scale"] });
     expect(await settle(action.perform(well()))).toMatchObject({
       reason: "server-error",
       message: expect.stringContaining("Switched before that: Argo CD's Application ops/vault"),
@@ -248,7 +248,7 @@ function worldFor({ name }: Check | Action, given: FakeKubernetes = {}) {
 /** All that it says or throws, as text. */
 async function textOf(subject: Check | Action, context: ActionContext): Promise<string> {
   const input = exampleOf(subject);
-  const answers =
+  const results =
     subject.kind === "check"
       ? [await settle(subject.read(context, input))]
       : [
@@ -256,7 +256,7 @@ async function textOf(subject: Check | Action, context: ActionContext): Promise<
           await settle(subject.perform(context, input)),
           await settle(subject.probe(context, input, { at: 0 })),
         ];
-  return answers.map((answer) => (answer instanceof FailureError ? answer.message : JSON.stringify(answer))).join("\n");
+  return results.map((result) => (result instanceof FailureError ? result.message : JSON.stringify(result))).join("\n");
 }
 
 describe.each(ALL)("$name", (subject) => {

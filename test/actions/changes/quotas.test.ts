@@ -1,10 +1,10 @@
 import { describe, expect, it } from "@jest/globals";
-import { askAction } from "../ask-action.ts";
+import { bindAction } from "../bind-action.ts";
 import { createFakeCluster, type FakeCluster } from "../fake-cluster.ts";
 
 const INPUT = { name: "noisy", path: "database/creds", rate: 50, interval_seconds: 10 };
-const set = askAction("vault.rate-limit-quota-set", INPUT);
-const clear = askAction("vault.rate-limit-quota-clear", { name: "everybody" });
+const set = bindAction("vault.rate-limit-quota-set", INPUT);
+const clear = bindAction("vault.rate-limit-quota-clear", { name: "everybody" });
 const well = (): FakeCluster => createFakeCluster(["active", "standby", "standby"]);
 
 describe("vault.rate-limit-quota-set", () => {
@@ -17,17 +17,17 @@ describe("vault.rate-limit-quota-set", () => {
   ];
 
   it.each(scopes)("evaluates $name before it calls", async ({ input, ok, says }) => {
-    const asked = askAction("vault.rate-limit-quota-set", { ...INPUT, ...input });
+    const action = bindAction("vault.rate-limit-quota-set", { ...INPUT, ...input });
     const fake = well();
-    expect(await asked.fact(fake, "scope")).toMatchObject({ ok, text: expect.stringContaining(says) });
+    expect(await action.fact(fake, "scope")).toMatchObject({ ok, text: expect.stringContaining(says) });
     if (ok) return;
-    await expect(asked.perform(fake)).rejects.toMatchObject({ reason: "refused" });
+    await expect(action.perform(fake)).rejects.toMatchObject({ reason: "refused" });
     expect(fake.changes).toEqual([]);
   });
 
   it("shows what it replaces", async () => {
     expect(await set.fact(well(), "current")).toMatchObject({ value: null, text: "there is no quota noisy yet" });
-    const known = askAction("vault.rate-limit-quota-set", { ...INPUT, name: "everybody" });
+    const known = bindAction("vault.rate-limit-quota-set", { ...INPUT, name: "everybody" });
     expect(await known.fact(well(), "current")).toMatchObject({
       ok: true,
       value: { rate: 100, interval_seconds: 1, path: "" },
@@ -64,7 +64,7 @@ describe("vault.rate-limit-quota-set", () => {
     { path: LOGINS, other: { path: "auth/approle-ci/" }, conflicts: false },
     { path: LOGINS, other: { path: "" }, conflicts: false },
   ])("on $path beside $other: conflicts is $conflicts", async ({ path, other, conflicts }) => {
-    const strict = askAction("vault.rate-limit-quota-set", { ...INPUT, path, strict: true });
+    const strict = bindAction("vault.rate-limit-quota-set", { ...INPUT, path, strict: true });
     const fake = well();
     fake.answers.set("sys/quotas/rate-limit/everybody", { data: { rate: 100, interval: 1, ...other } });
     expect(await strict.broken(fake)).toEqual(conflicts ? ["conflicts"] : []);
@@ -81,14 +81,14 @@ describe("vault.rate-limit-quota-set", () => {
     });
   });
 
-  it("is not believed for an answer", async () => {
+  it("does not trust the response alone", async () => {
     const fake = Object.assign(well(), { lies: true });
     await set.perform(fake);
     expect(await set.probe(fake)).toMatchObject({ verdict: "not-done" });
   });
 
   it.each(["..", "a/b", "", "a b", "é"])("takes no name that would be another path: %p", async (name) => {
-    await expect(askAction("vault.rate-limit-quota-set", { ...INPUT, name }).facts(well())).rejects.toMatchObject({
+    await expect(bindAction("vault.rate-limit-quota-set", { ...INPUT, name }).facts(well())).rejects.toMatchObject({
       reason: "refused",
     });
   });
@@ -97,10 +97,10 @@ describe("vault.rate-limit-quota-set", () => {
 describe("vault.rate-limit-quota-clear", () => {
   it("wants a quota that is there", async () => {
     expect(await clear.broken(well())).toEqual([]);
-    expect(await askAction("vault.rate-limit-quota-clear", { name: "noisy" }).broken(well())).toEqual(["current"]);
+    expect(await bindAction("vault.rate-limit-quota-clear", { name: "noisy" }).broken(well())).toEqual(["current"]);
   });
 
-  it("is proven by the list, not by the answer", async () => {
+  it("is proven by the list, not by the response", async () => {
     const fake = Object.assign(well(), { lies: true });
     await clear.perform(fake);
     expect(await clear.probe(fake)).toMatchObject({ verdict: "not-done" });

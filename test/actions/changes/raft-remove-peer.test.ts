@@ -229,7 +229,7 @@ describe("performing vault.raft-remove-peer", () => {
     await refusesToCall(withTarget(LOST, { configuredId: "vault-2", apiHost: "10.0.0.2" }), "refused");
   });
 
-  it("calls nothing when somebody else removed it: the server would answer that well", async () => {
+  it("calls nothing when somebody else removed it: the server would report success", async () => {
     await refusesToCall(withTarget(LOST, { member: false }), "not-found");
   });
 
@@ -249,7 +249,7 @@ describe("probing vault.raft-remove-peer", () => {
     });
   });
 
-  it("finds it not done while the id is there, although the call was answered well", async () => {
+  it("finds it not done while the id is there, although the call succeeded", async () => {
     const fake = Object.assign(createFakeCluster(LOST), { lies: true });
     await raftRemovePeer.perform(contextOf(fake), INPUT);
     expect(await probe(fake)).toEqual({

@@ -5,7 +5,7 @@ import { FailureError, type FailureReason } from "../../../src/lib/failure.ts";
 import type { VaultNode } from "../../../src/vault/node.ts";
 import { settle } from "../../contracts/action.contract.ts";
 import { fakeNode } from "../../vault/fake-node.ts";
-import { askAction, changed } from "../ask-action.ts";
+import { bindAction, changed } from "../bind-action.ts";
 import { createFakeCluster, type FakeCluster } from "../fake-cluster.ts";
 import { contextWithActive } from "../with-active.ts";
 
@@ -31,11 +31,11 @@ const listing = (listed: readonly ListedToken[], change: Partial<RevocationList>
   },
 });
 const none: ActionServices = { investigations: { find: async () => await Promise.resolve(undefined) } };
-const ask = (services: ActionServices) => askAction("vault.revoke-list", { list: "leaked-ci" }, services);
+const bind = (services: ActionServices) => bindAction("vault.revoke-list", { list: "leaked-ci" }, services);
 
 describe("what people approve of vault.revoke-list", () => {
   it("is the list by its digest, its tokens by number and name, and never an accessor", async () => {
-    const facts = await ask(listing(items(12))).facts(well());
+    const facts = await bind(listing(items(12))).facts(well());
     expect(facts.find(({ name }) => name === "list")).toEqual({
       name: "list",
       ok: true,
@@ -48,8 +48,8 @@ describe("what people approve of vault.revoke-list", () => {
   });
 
   it("changes with the file", async () => {
-    const before = await ask(listing(items(2))).fact(well(), "list");
-    const after = await ask(listing(items(2), { digest: `sha256:${"cd".repeat(32)}` })).fact(well(), "list");
+    const before = await bind(listing(items(2))).fact(well(), "list");
+    const after = await bind(listing(items(2), { digest: `sha256:${"cd".repeat(32)}` })).fact(well(), "list");
     expect(after.value).not.toEqual(before.value);
   });
 
@@ -94,15 +94,15 @@ describe("what people approve of vault.revoke-list", () => {
     },
   ];
   it.each(refusals)("is refused when $name", async ({ services, fake = well(), breaks }) => {
-    expect(await ask(services).broken(fake)).toEqual(breaks);
+    expect(await bind(services).broken(fake)).toEqual(breaks);
   });
 
   it("may be a hundred tokens", async () => {
-    expect(await ask(listing(items(100))).broken(well())).toEqual([]);
+    expect(await bind(listing(items(100))).broken(well())).toEqual([]);
   });
 
   it("takes no list of another cluster", async () => {
-    expect(await settle(ask(listing(items(1), { cluster: "stage" })).facts(well()))).toMatchObject({
+    expect(await settle(bind(listing(items(1), { cluster: "stage" })).facts(well()))).toMatchObject({
       reason: "invalid-answer",
     });
   });
@@ -111,7 +111,7 @@ describe("what people approve of vault.revoke-list", () => {
 describe("the calls of vault.revoke-list", () => {
   it("are one for each token, in the order of the list", async () => {
     const fake = well();
-    expect(await ask(listing(items(3))).perform(fake)).toEqual({ listed: 3, answered: 3, failed: 0 });
+    expect(await bind(listing(items(3))).perform(fake)).toEqual({ listed: 3, answered: 3, failed: 0 });
     expect(fake.changes.map(({ path, body }) => [path, body])).toEqual([
       ["auth/token/revoke-accessor", { accessor: "accessor1" }],
       ["auth/token/revoke-accessor", { accessor: "accessor2" }],
@@ -120,40 +120,40 @@ describe("the calls of vault.revoke-list", () => {
   });
 
   it("go on after one that failed, and take a token that is gone for revoked", async () => {
-    const { called, answer } = await perform({ accessor1: "server-error", accessor2: "not-found" });
-    expect(answer).toEqual({ listed: 3, answered: 2, failed: 1 });
+    const { called, answer: result } = await perform({ accessor1: "server-error", accessor2: "not-found" });
+    expect(result).toEqual({ listed: 3, answered: 2, failed: 1 });
     expect(called).toEqual(["accessor1", "accessor2", "accessor3"]);
   });
 
   it("fail as one when all failed, with the failure after which nobody knows", async () => {
-    const { answer } = await perform({ accessor1: "denied", accessor2: "timeout", accessor3: "denied" });
-    expect(answer).toMatchObject({ reason: "timeout" });
+    const { answer: result } = await perform({ accessor1: "denied", accessor2: "timeout", accessor3: "denied" });
+    expect(result).toMatchObject({ reason: "timeout" });
   });
 
   it("are not made for a list that was deleted after the approval", async () => {
     const fake = well();
-    expect(await settle(ask(none).perform(fake))).toMatchObject({ reason: "refused" });
+    expect(await settle(bind(none).perform(fake))).toMatchObject({ reason: "refused" });
     expect(fake.changes).toEqual([]);
   });
 
-  it("are proven by looking every token up, not by the answers", async () => {
+  it("are proven by looking every token up, not by the responses", async () => {
     const fake = Object.assign(well(), { lies: true });
-    const asked = ask(listing(items(2)));
-    await asked.perform(fake);
-    expect(await asked.probe(fake)).toEqual({
+    const action = bind(listing(items(2)));
+    await action.perform(fake);
+    expect(await action.probe(fake)).toEqual({
       verdict: "not-done",
       evidence: 'vault-0 still finds 2 of the 2 tokens of leaked-ci: 1 "token-1", 2 "token-2"',
     });
     fake.lies = false;
-    await asked.perform(fake);
-    expect(await asked.probe(fake)).toEqual({
+    await action.perform(fake);
+    expect(await action.probe(fake)).toEqual({
       verdict: "done",
       evidence: "vault-0 finds none of the 2 tokens of leaked-ci",
     });
   });
 
   it("leave it unknown when the list is gone afterwards", async () => {
-    expect(await ask(none).probe(well())).toMatchObject({ verdict: "unknown" });
+    expect(await bind(none).probe(well())).toMatchObject({ verdict: "unknown" });
   });
 });
 
@@ -168,21 +168,21 @@ async function perform(fails: Readonly<Record<string, FailureReason>>) {
     return { body: undefined };
   });
   const context = contextWithActive({ change });
-  const answer = await settle(revokeList.perform({ ...context, services: listing(items(3)) }, { list: "leaked-ci" }));
-  return { called, answer };
+  const result = await settle(revokeList.perform({ ...context, services: listing(items(3)) }, { list: "leaked-ci" }));
+  return { called, answer: result };
 }
 
 /** Reads of a node that knows the tokens of all accessors but those that ended. */
 function reading({ ended = [], root = [] }: { ended?: readonly string[]; root?: readonly string[] }) {
-  const read: VaultNode["read"] = async ({ path, question, answer }) => {
+  const read: VaultNode["read"] = async ({ path, question, response }) => {
     const { accessor = "" } = (question ?? {}) as { readonly accessor?: string };
     if (path === "auth/token/lookup-self")
-      return answer.parse({ data: { accessor: "own1", path: "auth/token/create" } });
+      return response.parse({ data: { accessor: "own1", path: "auth/token/create" } });
     if (path !== "auth/token/lookup-accessor") throw new Error(`nobody answers ${path}`);
     if (ended.includes(accessor))
       throw new FailureError({ reason: "not-found", retryable: false, message: "cannot find it" });
     const policies = root.includes(accessor) ? ["root"] : ["default"];
-    return await Promise.resolve(answer.parse({ data: { display_name: accessor, ttl: 60, policies } }));
+    return await Promise.resolve(response.parse({ data: { display_name: accessor, ttl: 60, policies } }));
   };
   return read;
 }

@@ -1,13 +1,13 @@
 import { describe, expect, it } from "@jest/globals";
 import { FailureError } from "../../../src/lib/failure.ts";
-import { askAction, changed } from "../ask-action.ts";
+import { bindAction, changed } from "../bind-action.ts";
 import { createFakeCluster, type FakeCluster } from "../fake-cluster.ts";
 
 const ACCESSOR = "kq7uJ2mB9xZcQ1";
 const PREFIX = "auth/userpass/login/alice/";
 const LIST = `sys/leases/lookup/${PREFIX}`;
-const accessor = askAction("vault.revoke-accessor", { accessor: ACCESSOR });
-const prefix = askAction("vault.revoke-prefix", { prefix: PREFIX });
+const accessor = bindAction("vault.revoke-accessor", { accessor: ACCESSOR });
+const prefix = bindAction("vault.revoke-prefix", { prefix: PREFIX });
 const well = (): FakeCluster => createFakeCluster(["active", "standby", "standby"]);
 
 const token = (data: object): FakeCluster =>
@@ -65,7 +65,7 @@ describe("vault.revoke-accessor", () => {
   });
 
   it("takes a root token when that is said", async () => {
-    const said = askAction("vault.revoke-accessor", { accessor: ACCESSOR, root: true });
+    const said = bindAction("vault.revoke-accessor", { accessor: ACCESSOR, root: true });
     expect(await said.broken(token({ policies: ["root"] }))).toEqual([]);
   });
 
@@ -75,7 +75,7 @@ describe("vault.revoke-accessor", () => {
     expect(fake.changes).toEqual([]);
   });
 
-  it("is proven by looking it up, not by the answer", async () => {
+  it("is proven by looking it up, not by the response", async () => {
     const fake = Object.assign(token({}), { lies: true });
     expect(await accessor.perform(fake)).toEqual({ display_name: "ci", path: "auth/token/create" });
     expect(await accessor.probe(fake)).toEqual({
@@ -90,7 +90,7 @@ describe("vault.revoke-accessor", () => {
   it.each(["hvs.CAESIJ", "s.5jT3J5dC3uHdZeoKRkFixqMc", "b.AAAAAQ", "two words", ""])(
     "takes no token for an accessor: %p",
     async (text) => {
-      await expect(askAction("vault.revoke-accessor", { accessor: text }).facts(well())).rejects.toMatchObject({
+      await expect(bindAction("vault.revoke-accessor", { accessor: text }).facts(well())).rejects.toMatchObject({
         reason: "refused",
       });
     },
@@ -124,11 +124,11 @@ describe("the scope of vault.revoke-prefix", () => {
   ];
 
   it.each(refused)("refuses $name, counts nothing and calls nothing", async ({ prefix: text, says }) => {
-    const asked = askAction("vault.revoke-prefix", { prefix: text });
+    const action = bindAction("vault.revoke-prefix", { prefix: text });
     const on = fake();
-    expect(await asked.broken(on)).toEqual(["scope"]);
-    expect((await asked.fact(on, "scope")).text).toContain(says);
-    await expect(asked.perform(on)).rejects.toMatchObject({ reason: "refused" });
+    expect(await action.broken(on)).toEqual(["scope"]);
+    expect((await action.fact(on, "scope")).text).toContain(says);
+    await expect(action.perform(on)).rejects.toMatchObject({ reason: "refused" });
     expect(on.changes).toEqual([]);
     expect(on.calls.filter(({ method }) => method === "stream")).toEqual([]);
   });
@@ -136,11 +136,11 @@ describe("the scope of vault.revoke-prefix", () => {
   it.each(["database/creds/app", "database/creds/app/"])(
     "takes a role, with a slash at its end or without: %p",
     async (text) => {
-      const asked = askAction("vault.revoke-prefix", { prefix: text });
+      const action = bindAction("vault.revoke-prefix", { prefix: text });
       const on = fake();
-      expect(await asked.broken(on)).toEqual([]);
-      expect((await asked.fact(on, "scope")).value).toEqual({ prefix: "database/creds/app/", mount: "database/" });
-      expect(await asked.perform(on)).toEqual({ prefix: "database/creds/app/" });
+      expect(await action.broken(on)).toEqual([]);
+      expect((await action.fact(on, "scope")).value).toEqual({ prefix: "database/creds/app/", mount: "database/" });
+      expect(await action.perform(on)).toEqual({ prefix: "database/creds/app/" });
     },
   );
 
@@ -202,7 +202,7 @@ describe("the leases of vault.revoke-prefix", () => {
 });
 
 describe("probing vault.revoke-prefix", () => {
-  it("finds it done when the list is empty, and not for an answer", async () => {
+  it("finds it done when the list is empty, and not from the response alone", async () => {
     const fake = Object.assign(listed("h1", "h2"), { lies: true });
     await prefix.perform(fake);
     expect(await prefix.probe(fake)).toMatchObject({

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "@jest/globals";
 import { rotateKeyring } from "../../../src/actions/changes/rotate-keyring.ts";
-import { askAction, changed } from "../ask-action.ts";
+import { bindAction, changed } from "../bind-action.ts";
 import { createFakeCluster, type FakeCluster } from "../fake-cluster.ts";
 
-const rotate = askAction("vault.rotate-keyring", { term: 3 });
+const rotate = bindAction("vault.rotate-keyring", { term: 3 });
 const well = (): FakeCluster => createFakeCluster(["active", "standby", "standby"]);
 const withTerm = (term: number): FakeCluster =>
   changed(well(), (fake) => void fake.answers.set("sys/key-status", { data: { term, install_time: "" } }));
@@ -53,12 +53,12 @@ describe("vault.rotate-keyring", () => {
     },
   ];
 
-  it.each(ceremonies)("checks for a ceremony when $name", async ({ path, answer, ok, says }) => {
-    const fake = changed(well(), (it) => void it.answers.set(path, answer).set("sys/rekey/init", undefined));
+  it.each(ceremonies)("checks for a ceremony when $name", async ({ path, answer: response, ok, says }) => {
+    const fake = changed(well(), (it) => void it.answers.set(path, response).set("sys/rekey/init", undefined));
     expect(await rotate.fact(fake, "ceremony")).toMatchObject({ ok, text: expect.stringContaining(says) });
   });
 
-  it("asks Vault where Vault tells of ceremonies", async () => {
+  it("reads ceremonies from Vault's own endpoints on Vault", async () => {
     const fake = Object.assign(well(), { product: "vault" as const });
     fake.answers.set("sys/generate-root/attempt", { started: false, required: 2 });
     fake.answers.set("sys/rekey/init", { started: true, required: 2 });
@@ -72,7 +72,7 @@ describe("vault.rotate-keyring", () => {
     expect(fake.changes).toEqual([]);
   });
 
-  it("proves it by the term, not by the answer", async () => {
+  it("proves it by the term, not by the response", async () => {
     const fake = Object.assign(well(), { lies: true });
     expect(await rotate.perform(fake)).toEqual({ replaced_term: 3 });
     expect(await rotate.probe(fake)).toEqual({

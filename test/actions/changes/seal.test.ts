@@ -1,9 +1,9 @@
 import { describe, expect, it } from "@jest/globals";
-import { askAction, changed } from "../ask-action.ts";
+import { bindAction, changed } from "../bind-action.ts";
 import { createFakeCluster, type FakeCluster, type FakeState } from "../fake-cluster.ts";
 
-const sealNode = askAction("vault.seal-node", { node: "vault-2" });
-const sealCluster = askAction("vault.seal-cluster", { cluster: "prod" });
+const sealNode = bindAction("vault.seal-node", { node: "vault-2" });
+const sealCluster = bindAction("vault.seal-cluster", { cluster: "prod" });
 const fakeOf = (...states: readonly FakeState[]): FakeCluster => createFakeCluster(states);
 const asVault = (fake: FakeCluster): FakeCluster => Object.assign(fake, { product: "vault" as const });
 
@@ -118,7 +118,7 @@ describe("the preconditions of vault.seal-cluster", () => {
   });
 
   it("do not hold when the step names another cluster", async () => {
-    const other = askAction("vault.seal-cluster", { cluster: "staging" });
+    const other = bindAction("vault.seal-cluster", { cluster: "staging" });
     const fake = fakeOf("active", "standby", "standby");
     expect(await other.broken(fake)).toEqual(["cluster"]);
     await expect(other.perform(fake)).rejects.toMatchObject({ reason: "refused" });
@@ -139,7 +139,7 @@ describe("performing vault.seal-cluster", () => {
     expect(await sealCluster.probe(fake)).toMatchObject({ verdict: "done" });
   });
 
-  it("goes on past a node that does not answer, and names it", async () => {
+  it("goes on past a node that does not respond, and names it", async () => {
     const fake = fakeOf("active", "unreachable", "standby");
     expect(await sealCluster.perform(fake)).toMatchObject({
       nodes: [

@@ -3,14 +3,14 @@ import type { SnapshotTarget } from "../../../src/backup/snapshot-target.ts";
 import { snapshotSave } from "../../../src/actions/changes/snapshot-save.ts";
 import { FailureError } from "../../../src/lib/failure.ts";
 import { contextOf } from "../../contracts/action.contract.ts";
-import { askAction } from "../ask-action.ts";
+import { bindAction } from "../bind-action.ts";
 import { createFakeCluster, type FakeCluster } from "../fake-cluster.ts";
 
 const KEPT = { name: "night.snap", bytes: 10, sha256: "a1b2", index: 41 };
 const well = (): FakeCluster => createFakeCluster(["standby", "active", "standby"]);
 
 const saving = (target: Partial<SnapshotTarget> = {}) =>
-  askAction(
+  bindAction(
     "vault.snapshot-save",
     { name: "night.snap" },
     {
@@ -122,7 +122,7 @@ describe("vault.snapshot-save", () => {
   it.each(["night", "../night.snap", ".snap", "a b.snap", "a/b.snap", ""])(
     "takes no name that leads elsewhere: %p",
     async (name) => {
-      await expect(askAction("vault.snapshot-save", { name }).facts(well())).rejects.toMatchObject({
+      await expect(bindAction("vault.snapshot-save", { name }).facts(well())).rejects.toMatchObject({
         reason: "refused",
       });
     },

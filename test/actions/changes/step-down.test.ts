@@ -1,8 +1,8 @@
 import { describe, expect, it } from "@jest/globals";
-import { askAction, changed } from "../ask-action.ts";
+import { bindAction, changed } from "../bind-action.ts";
 import { createFakeCluster, type FakeCluster } from "../fake-cluster.ts";
 
-const stepDown = askAction("vault.step-down", { node: "vault-0" });
+const stepDown = bindAction("vault.step-down", { node: "vault-0" });
 /** When the fake leader became active, which is also what its clock says. */
 const BEGAN = 1_767_225_600_000;
 const well = (): FakeCluster => createFakeCluster(["active", "standby", "standby"]);
@@ -62,7 +62,7 @@ describe("the preconditions of vault.step-down", () => {
 });
 
 describe("performing vault.step-down", () => {
-  it("asks the active node", async () => {
+  it("calls the active node", async () => {
     const fake = well();
     expect(await stepDown.perform(fake)).toEqual({ stepped_down: "vault-0" });
     expect(fake.changes).toEqual([{ node: "vault-0", path: "sys/step-down" }]);
@@ -112,7 +112,7 @@ describe("probing vault.step-down", () => {
     expect(await stepDown.probe(well(), { at, now })).toMatchObject({ verdict });
   });
 
-  it("does not believe an answer: 204 is also given when nothing was done", async () => {
+  it("does not trust the response: 204 is also given when nothing was done", async () => {
     const fake = Object.assign(well(), { lies: true });
     await stepDown.perform(fake);
     expect(await stepDown.probe(fake, { at: BEGAN + 60_000, now: BEGAN })).toMatchObject({ verdict: "not-done" });

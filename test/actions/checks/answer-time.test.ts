@@ -15,11 +15,11 @@ function contextWith(
 ) {
   const context = contextOf(createFakeCluster(states));
   let now = 1000;
-  let asked = 0;
+  let requests = 0;
   const wrap = (node: VaultNode): VaultNode => ({
     ...node,
     read: async (endpoint, options) => {
-      asked += 1;
+      requests += 1;
       const { tookMs = 0, fails } = reads[node.name] ?? {};
       now += tookMs;
       if (fails !== undefined) throw new FailureError({ reason: fails, retryable: false, message: `cannot: ${fails}` });
@@ -31,11 +31,11 @@ function contextWith(
     clock: { now: () => now },
     cluster: { ...context.cluster, nodes: context.cluster.nodes.map(wrap) },
   };
-  return { context: wrapped, asked: () => asked };
+  return { context: wrapped, asked: () => requests };
 }
 
-describe("the time of an answer", () => {
-  it("is well when every node answers at once", async () => {
+describe("the response time", () => {
+  it("is healthy when every node responds at once", async () => {
     expect(await answerTime.read(contextWith({}).context, { reads: 3 })).toMatchObject({
       node: "vault-0",
       outcome: "answered",
@@ -62,7 +62,7 @@ describe("the time of an answer", () => {
       failed: ["vault-0"],
     },
   ] as const)(
-    "suspects the active node when its health answers and its read $name",
+    "suspects the active node when its health responds and its read $name",
     async ({ fails, outcome, hung, failed }) => {
       const { context } = contextWith({ "vault-0": { fails } });
       expect(await answerTime.read(context, {})).toMatchObject({
@@ -81,16 +81,16 @@ describe("the time of an answer", () => {
     { name: "takes less than a second", tookMs: 999, suspected: false },
   ])("distinguishes a slow response from a good one: the read $name", async ({ tookMs, suspected }) => {
     const { context } = contextWith({ "vault-0": { tookMs } });
-    const answer = await answerTime.read(context, {});
-    expect(answer).toMatchObject({ outcome: "answered", answer_ms: tookMs, suspected, fast: !suspected });
+    const result = await answerTime.read(context, {});
+    expect(result).toMatchObject({ outcome: "answered", answer_ms: tookMs, suspected, fast: !suspected });
   });
 
   it.each(["denied", "not-found", "refused"] as const)(
     "takes a read that is refused (%s) for no sign of a broken device: Vault wrote it down first",
     async (fails) => {
       const { context } = contextWith({ "vault-0": { fails } });
-      const answer = await answerTime.read(context, {});
-      expect(answer).toMatchObject({ outcome: "refused", suspected: false, fast: false, answered: NODES });
+      const result = await answerTime.read(context, {});
+      expect(result).toMatchObject({ outcome: "refused", suspected: false, fast: false, answered: NODES });
     },
   );
 
@@ -104,7 +104,7 @@ describe("the time of an answer", () => {
     expect(await answerTime.read(context, {})).toMatchObject({ failed: [], answered: ["vault-0", "vault-1"] });
   });
 
-  it("names a standby that hangs beside an active node that answers", async () => {
+  it("names a standby that hangs beside an active node that responds", async () => {
     const { context } = contextWith({ "vault-2": { fails: "timeout", tookMs: 10 } });
     expect(await answerTime.read(context, {})).toMatchObject({
       outcome: "answered",
@@ -114,20 +114,20 @@ describe("the time of an answer", () => {
     });
   });
 
-  it("asks no second time where the first read was not answered", async () => {
-    const { context, asked } = contextWith({ "vault-0": { fails: "timeout" } });
+  it("does not repeat a read that got no response", async () => {
+    const { context, asked: requests } = contextWith({ "vault-0": { fails: "timeout" } });
     await answerTime.read(context, { reads: 3 });
-    expect(asked()).toBe(1 + 3 + 3);
+    expect(requests()).toBe(1 + 3 + 3);
   });
 
-  it("asks no sealed node for anything but its health, and knows of no active node where none is", async () => {
-    const { context, asked } = contextWith({}, ["sealed", "unreachable", "uninitialized"]);
+  it("reads only the health of a sealed node, and reports no active node if there is none", async () => {
+    const { context, asked: requests } = contextWith({}, ["sealed", "unreachable", "uninitialized"]);
     expect(await answerTime.read(context, {})).toMatchObject({
       node: "",
       outcome: "silent",
       suspected: false,
       nodes: [{ outcome: "sealed" }, { outcome: "silent" }, { outcome: "sealed" }],
     });
-    expect(asked()).toBe(0);
+    expect(requests()).toBe(0);
   });
 });

@@ -6,9 +6,9 @@ import { contextWithActive } from "../with-active.ts";
 
 describe("vault.auth-method", () => {
   const methods = {
-    read: async <T>({ answer }: { readonly answer: { readonly parse: (body: unknown) => T } }) =>
+    read: async <T>({ response }: { readonly response: { readonly parse: (body: unknown) => T } }) =>
       await Promise.resolve(
-        answer.parse({ data: { "userpass/": { accessor: "a" }, "token/": {}, "oidc/staff/": { accessor: "b" } } }),
+        response.parse({ data: { "userpass/": { accessor: "a" }, "token/": {}, "oidc/staff/": { accessor: "b" } } }),
       ),
   };
 
@@ -18,11 +18,11 @@ describe("vault.auth-method", () => {
     { path: "oidc", exists: false },
     { path: "userpas", exists: false },
   ])("reports whether $path exists: $exists", async ({ path, exists }) => {
-    const answer = await authMethod.read(contextWithActive(methods), { path });
-    expect(answer).toMatchObject({ exists, methods: 3, paths: ["oidc/staff/", "token/", "userpass/"] });
+    const response = await authMethod.read(contextWithActive(methods), { path });
+    expect(response).toMatchObject({ exists, methods: 3, paths: ["oidc/staff/", "token/", "userpass/"] });
   });
 
-  it.each(["auth/userpass", "/userpass", "", "user pass"])("does not ask for %p", async (path) => {
+  it.each(["auth/userpass", "/userpass", "", "user pass"])("does not request %p", async (path) => {
     const fake = createFakeCluster(["active"]);
     expect(await settle(authMethod.read(contextOf(fake), { path }))).toMatchObject({ reason: "refused" });
     expect(fake.calls).toEqual([]);

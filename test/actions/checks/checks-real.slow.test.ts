@@ -160,7 +160,7 @@ const BY_NAME: Readonly<Record<Extract<Registered, { kind: "check"; name: `vault
   },
   "vault.disks": {
     with: NOTHING,
-    // All on one machine, so the standbys' answers could be the leader's.
+    // All on one machine, so the standbys' responses could be the leader's.
     gives: ({ active }) =>
       expect.objectContaining({
         nodes: expect.arrayContaining([
@@ -201,7 +201,7 @@ const BY_NAME: Readonly<Record<Extract<Registered, { kind: "check"; name: `vault
     with: NOTHING,
     gives: () =>
       expect.objectContaining({
-        // The nodes share one host name, so the standbys' answers look forwarded.
+        // The nodes share one host name, so the standbys' responses look forwarded.
         nodes: [expect.objectContaining({ disk_path: expect.stringMatching(/^\//u) })],
         untold_names: [expect.any(String), expect.any(String)],
         alone_name: "",
@@ -517,7 +517,7 @@ const CASES = Object.entries(BY_NAME).map(([name, example]) => ({ name, ...examp
 /** Lets pass what its token may not see, and says so. */
 const LENIENT = "vault.key-ceremonies";
 
-/** Says that it was refused instead of failing: a refusal is an answer, and that there is one is what it looks for. */
+/** Reports a denial instead of failing: it only checks that there is a response. */
 const REPORTS_DENIAL = "vault.answer-time";
 
 /** Without their policy rule, these report less instead of failing. */
@@ -541,10 +541,10 @@ const OPTIONAL_LINES = [
 
 const GUARDED = CASES.filter(({ name }) => !DEGRADE_WHEN_DENIED.includes(name)).flatMap(({ name, ...rest }) => {
   const optional = OPTIONAL_LINES.filter(({ check = name }) => check === name).map(({ path }) => path);
-  const asked = checkNamed(name).policy.filter(
+  const declared = checkNamed(name).policy.filter(
     ({ path, isOptional }) => isOptional !== true && !optional.includes(path),
   );
-  return asked.map((missing) => ({ ...rest, name, missing, path: missing.path }));
+  return declared.map((missing) => ({ ...rest, name, missing, path: missing.path }));
 });
 
 describeWith(["openbao", "openssl"], "the checks of Vault on a real cluster", () => {
@@ -600,9 +600,9 @@ describeWith(["openbao", "openssl"], "the checks of Vault on a real cluster", ()
     const rest = checkNamed(name).policy.filter((rule) => rule !== missing);
     const context = await contextWith([...rest, { path: "sys/config/cors", capabilities: ["read"] }]);
 
-    const answer = await settle(checkNamed(name).read(context, example.with(facts)));
+    const result = await settle(checkNamed(name).read(context, example.with(facts)));
 
-    expect(answer).toMatchObject({ reason: "denied", message: expect.stringContaining("add: path ") });
+    expect(result).toMatchObject({ reason: "denied", message: expect.stringContaining("add: path ") });
   });
 
   it(`${LENIENT} says that it could not see what its token may not read`, async () => {
@@ -630,8 +630,8 @@ describeWith(["openbao", "openssl"], "the checks of Vault on a real cluster", ()
 
   it("vault.answer-time says that it was refused, and suspects nothing, without its line", async () => {
     const context = await contextWith([{ path: "sys/config/cors", capabilities: ["read"] }]);
-    const answer = await checkNamed(REPORTS_DENIAL).read(context, {});
-    expect(answer).toMatchObject({ node: facts.active, outcome: "refused", suspected: false, fast: false });
+    const result = await checkNamed(REPORTS_DENIAL).read(context, {});
+    expect(result).toMatchObject({ node: facts.active, outcome: "refused", suspected: false, fast: false });
   });
 
   it("vault.lease and vault.token say of an unknown id that it does not exist, in whatever form", async () => {
@@ -646,8 +646,8 @@ describeWith(["openbao", "openssl"], "the checks of Vault on a real cluster", ()
 
   it("vault.quota says of an unknown name that it does not exist", async () => {
     const check = checkNamed("vault.quota");
-    const answer = await check.read(await contextWith(check.policy), { name: "nobody" });
-    expect(answer).toEqual({ exists: false, rate: 0, interval_seconds: 0, path: "" });
+    const result = await check.read(await contextWith(check.policy), { name: "nobody" });
+    expect(result).toEqual({ exists: false, rate: 0, interval_seconds: 0, path: "" });
   });
 
   it("vault.auth-method says of a path that nobody has that it is not there, and takes one with a slash", async () => {
@@ -698,7 +698,7 @@ describeWith(["openbao", "openssl"], "the checks of Vault on a real cluster", ()
     });
   });
 
-  it("show neither the token nor the accessor that they asked with", async () => {
+  it("show neither the token nor the accessor that they used", async () => {
     const { accessor } = facts;
     const check = checkNamed("vault.token");
     const shown = JSON.stringify(await check.read(await contextWith(check.policy), { accessor }));
@@ -714,13 +714,13 @@ function checkNamed(name: string): Check {
 }
 
 async function matchesNow(read: () => Promise<Values>, expected: unknown): Promise<boolean> {
-  const answer = await settle(read());
-  return !(answer instanceof Error) && matches(answer, expected);
+  const result = await settle(read());
+  return !(result instanceof Error) && matches(result, expected);
 }
 
-function matches(answer: unknown, expected: unknown): boolean {
+function matches(result: unknown, expected: unknown): boolean {
   try {
-    expect(answer).toEqual(expected);
+    expect(result).toEqual(expected);
     return true;
   } catch {
     return false;
@@ -731,9 +731,9 @@ function matches(answer: unknown, expected: unknown): boolean {
 async function prepare(server: OpenBaoCluster): Promise<Facts> {
   const active = await server.activeNode();
   const call = async (method: string, path: string, body?: unknown): Promise<unknown> => {
-    const answer = await server.call(active, method, path, body);
-    if (answer.statusCode >= 300) throw new Error(`${method} ${path}: ${JSON.stringify(answer)}`);
-    return answer.body;
+    const result = await server.call(active, method, path, body);
+    if (result.statusCode >= 300) throw new Error(`${method} ${path}: ${JSON.stringify(result)}`);
+    return result.body;
   };
   await call("POST", "sys/auth/userpass", { type: "userpass" });
   await call("POST", "auth/userpass/users/alice", { password: "only-for-this-test", token_ttl: "1h" });

@@ -6,7 +6,7 @@ import { createFakeCluster, type FakeState } from "../fake-cluster.ts";
 
 const SERVER_SECONDS = 1_767_225_600;
 
-/** The answer of nodes whose clocks are ahead of ours by these seconds; undefined: the node is silent. */
+/** The result for nodes whose clocks are ahead of ours by these seconds; undefined: the node is unreachable. */
 async function read(ahead: readonly (number | undefined)[]) {
   const states = ahead.map((seconds): FakeState => (seconds === undefined ? "unreachable" : "sealed"));
   const fake = createFakeCluster(states);
@@ -42,7 +42,7 @@ describe("vault.clocks", () => {
     expect(await read(ahead)).toMatchObject({ spread_seconds: spread, odd_names: odd, refused, ours_odd: ours });
   });
 
-  it("lists whoever answers, sealed ones too", async () => {
+  it("lists all nodes that respond, sealed ones too", async () => {
     expect(await read([1, undefined, -2])).toMatchObject({
       nodes: [
         { name: "vault-0", ahead_seconds: 1 },

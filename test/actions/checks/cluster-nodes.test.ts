@@ -27,8 +27,8 @@ describe("vault.cluster-nodes", () => {
       "limited",
       "denied",
     ];
-    const answer = await clusterNodes.read(contextOf(createFakeCluster(states)), {});
-    expect(answer).toMatchObject({
+    const result = await clusterNodes.read(contextOf(createFakeCluster(states)), {});
+    expect(result).toMatchObject({
       expected: 10,
       reachable: 8,
       unsealed_nodes: ["vault-0", "vault-1", "vault-9"],
@@ -38,7 +38,7 @@ describe("vault.cluster-nodes", () => {
       unreachable_nodes: ["vault-5", "vault-6"],
       unknown_nodes: ["vault-7", "vault-8"],
     });
-    expect(CLASSES.reduce((sum, name) => sum + Number(answer[name]), 0)).toBe(10);
+    expect(CLASSES.reduce((sum, name) => sum + Number(result[name]), 0)).toBe(10);
   });
 
   it("knows the product from before a restart of sealwatch when every node is stopped", async () => {
@@ -78,15 +78,15 @@ describe("vault.cluster-nodes", () => {
       reason: "refused",
       message: expect.stringContaining("vault-1 is there: its certificate has expired; renew"),
     });
-    const answer = await clusterNodes.read(contextOf(createFakeCluster(["standby", "expired", "expired"])), {});
-    expect(answer).toMatchObject({ unsealed: 1, unreachable: 2, unreachable_nodes: ["vault-1", "vault-2"] });
+    const result = await clusterNodes.read(contextOf(createFakeCluster(["standby", "expired", "expired"])), {});
+    expect(result).toMatchObject({ unsealed: 1, unreachable: 2, unreachable_nodes: ["vault-1", "vault-2"] });
   });
 
   it("does not count a node of another cluster as one of ours", async () => {
     const fake = createFakeCluster(["active", "unreachable", "active"]);
     fake.node("vault-2").clusterId = "other";
-    const answer = await clusterNodes.read(contextOf(fake), {});
-    expect(answer).toMatchObject({ unsealed: 1, majority: false, unknown_nodes: ["vault-2"] });
+    const result = await clusterNodes.read(contextOf(fake), {});
+    expect(result).toMatchObject({ unsealed: 1, majority: false, unknown_nodes: ["vault-2"] });
   });
 });
 

@@ -16,7 +16,7 @@ async function read(machines: readonly Machine[], input = {}, check = disks) {
       host: { hostname },
       disk: Object.entries(used).map(([path, usedPercent]) => ({ path, usedPercent })),
     };
-    return { ...node, read: async <T>({ answer }: Endpoint<T>) => answer.parse({ data: info }) };
+    return { ...node, read: async <T>({ response }: Endpoint<T>) => response.parse({ data: info }) };
   });
   return await check.read({ ...contextOf(fake), cluster: { ...fake.cluster, nodes } }, input);
 }

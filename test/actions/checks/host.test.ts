@@ -12,7 +12,7 @@ async function read(
   lacks?: "disk" | "memory" | "cpu_times",
 ) {
   const fake = createFakeCluster(["active"]);
-  const answer = (user: number, waited: number, idle: number) => ({
+  const hostInfo = (user: number, waited: number, idle: number) => ({
     data: {
       cpu_times: [{ user, system: 0, idle, iowait: waited }],
       disk: [
@@ -23,9 +23,9 @@ async function read(
       ...(lacks !== undefined && { [lacks]: null }),
     },
   });
-  fake.answers.set("sys/host-info", answer(100, 100, 100));
+  fake.answers.set("sys/host-info", hostInfo(100, 100, 100));
   const pause = async () => {
-    fake.answers.set("sys/host-info", answer(100 + busy, 100 + iowait, 110 - busy - iowait));
+    fake.answers.set("sys/host-info", hostInfo(100 + busy, 100 + iowait, 110 - busy - iowait));
     await Promise.resolve();
   };
   return await host.read({ ...contextOf(fake), services: { pause } }, {});
@@ -40,10 +40,10 @@ describe("vault.host", () => {
     { name: "memory is at 95 %", machine: { memory: 95 }, odd: ["memory_names"] },
     { name: "each is just below", machine: { disk: 89.9, busy: 8.9, iowait: 1.9 - 1, memory: 94.9 }, odd: [] },
   ])("names what is short when $name", async ({ machine, odd }) => {
-    const answer = await read(machine);
+    const result = await read(machine);
     const lists = ["full_names", "memory_names", "busy_names", "waiting_names"] as const;
-    expect(lists.filter((name) => (answer[name] as string[]).length > 0)).toEqual(odd);
-    expect(answer["odd_names"]).toEqual(odd.length === 0 ? [] : ["vault-0"]);
+    expect(lists.filter((name) => (result[name] as string[]).length > 0)).toEqual(odd);
+    expect(result["odd_names"]).toEqual(odd.length === 0 ? [] : ["vault-0"]);
   });
 
   it("describes the load, with the fullest file system", async () => {
@@ -58,7 +58,7 @@ describe("vault.host", () => {
         ...node,
         read: async <T>(endpoint: Endpoint<T>): Promise<T> =>
           await Promise.resolve(
-            endpoint.answer.parse({ data: { disk: [{ path: "/", usedPercent: disks[index], free: 1 }] } }),
+            endpoint.response.parse({ data: { disk: [{ path: "/", usedPercent: disks[index], free: 1 }] } }),
           ),
       }));
       return (await host.read({ ...contextOf(fake), cluster: { ...fake.cluster, nodes } }, {}))["alone_name"];
@@ -82,7 +82,7 @@ describe("vault.host", () => {
     { part: "disk", unknown: "disk_unknown_names" },
     { part: "memory", unknown: "memory_unknown_names" },
     { part: "cpu_times", unknown: "cpu_unknown_names" },
-  ] as const)("names a node whose answer lacks $part in $unknown alone", async ({ part, unknown }) => {
+  ] as const)("names a node whose response lacks $part in $unknown alone", async ({ part, unknown }) => {
     const nobody = { disk_unknown_names: [], memory_unknown_names: [], cpu_unknown_names: [] };
     expect(await read({}, part)).toMatchObject({ ...nobody, [unknown]: ["vault-0"] });
   });

@@ -5,7 +5,7 @@ import { contextOf, settle } from "../../contracts/action.contract.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 
 const NOW = 1_767_225_600_000;
-const ask = async (services: ActionServices) =>
+const readList = async (services: ActionServices) =>
   await settle(
     investigationList.read(
       { ...contextOf(createFakeCluster(["unreachable"])), clock: { now: () => NOW }, services },
@@ -28,8 +28,8 @@ const LIST: RevocationList = {
 
 describe("investigation.list", () => {
   it("reports a list while no node can be reached, and never an accessor", async () => {
-    const answer = await ask(finding(LIST));
-    expect(answer).toEqual({
+    const result = await readList(finding(LIST));
+    expect(result).toEqual({
       found: true,
       count: 2,
       digest: LIST.digest,
@@ -38,15 +38,15 @@ describe("investigation.list", () => {
       requests: 15,
       made_seconds: 90,
     });
-    expect(JSON.stringify(answer)).not.toMatch(/kq7uJ2|Zz1Ybb/u);
+    expect(JSON.stringify(result)).not.toMatch(/kq7uJ2|Zz1Ybb/u);
   });
 
   it("finds none where there is none", async () => {
-    expect(await ask(finding(undefined))).toMatchObject({ found: false, count: 0, digest: "" });
+    expect(await readList(finding(undefined))).toMatchObject({ found: false, count: 0, digest: "" });
   });
 
   it("says what to configure when no lists are kept", async () => {
-    expect(await ask({})).toMatchObject({
+    expect(await readList({})).toMatchObject({
       reason: "refused",
       message:
         "cannot read the list leaked-ci of prod: this sealwatch process keeps no lists; set investigations.directory",
@@ -54,7 +54,7 @@ describe("investigation.list", () => {
   });
 
   it("takes no list of another cluster", async () => {
-    expect(await ask(finding({ ...LIST, cluster: "stage" }))).toMatchObject({
+    expect(await readList(finding({ ...LIST, cluster: "stage" }))).toMatchObject({
       reason: "invalid-answer",
       message: "cannot use the list leaked-ci on prod: it belongs to stage; make one for prod",
     });

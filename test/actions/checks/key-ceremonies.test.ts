@@ -24,9 +24,9 @@ describe("vault.key-ceremonies", () => {
     { name: "key shares", root: NONE, shares: STARTED, under_way: true, says: "making key shares now" },
     { name: "what cannot be seen", root: undefined, shares: NONE, under_way: false, says: "ask the key holders" },
   ])("reports $name", async ({ root, shares, under_way, says }) => {
-    const answer = await keyCeremonies.read(fakeOf(root, shares), {});
-    expect(answer).toMatchObject({ under_way, migrating_names: [] });
-    expect(answer["summary"]).toContain(says);
+    const result = await keyCeremonies.read(fakeOf(root, shares), {});
+    expect(result).toMatchObject({ under_way, migrating_names: [] });
+    expect(result["summary"]).toContain(says);
   });
 
   it.each([
@@ -42,9 +42,9 @@ describe("vault.key-ceremonies", () => {
     });
     const cluster = { ...context.cluster, activeNode: async () => ({ ...active, sealStatus }) };
 
-    const answer = await keyCeremonies.read({ ...context, cluster }, {});
+    const result = await keyCeremonies.read({ ...context, cluster }, {});
 
-    expect(answer).toMatchObject({ under_way, summary: expect.stringContaining(says) });
+    expect(result).toMatchObject({ under_way, summary: expect.stringContaining(says) });
   });
 
   it("reports a seal migration on any node", async () => {

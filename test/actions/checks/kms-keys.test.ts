@@ -13,12 +13,12 @@ async function check(readings: Readonly<Record<string, KeyReading>>) {
   const reports = Object.entries(readings).map(([name, reading]) =>
     reportOn({ name, provider: "aws", id: `alias/${name}` }, reading),
   );
-  const keyServices = { ask: async () => await Promise.resolve(reports) };
+  const keyServices = { request: async () => await Promise.resolve(reports) };
   return await kmsKeys.read({ ...contextOf(createFakeCluster(["unreachable"])), services: { keyServices } }, {});
 }
 
 describe("the check of the keys that unseal", () => {
-  it("says that it asked no service when no key is configured", async () => {
+  it("says that it queried no KMS when no key is configured", async () => {
     expect(await check({})).toMatchObject({
       configured: false,
       state: "",

@@ -17,7 +17,7 @@ async function read(name: string, input: Values, given: FakeKubernetes = {}, ser
 }
 
 describe("kubernetes.access", () => {
-  it("never fails, and acts only where it is configured, answered and not read-only", async () => {
+  it("never fails, and acts only where it is configured, reachable and not read-only", async () => {
     const none = { workload: () => undefined };
     expect(await read("access", {})).toMatchObject({ configured: true, reads: true, acts: true });
     expect(await read("access", {}, {}, none)).toMatchObject({ configured: false, reads: false, acts: false });
@@ -118,7 +118,7 @@ describe("kubernetes.volumes", () => {
     { values: [], use: "use unknown" },
     { values: [10, 95], use: "use unknown" },
     { values: [Number.NaN], use: "use unknown" },
-  ])("says $use when Prometheus answers $values", async ({ values, use }) => {
+  ])("says $use when Prometheus returns $values", async ({ values, use }) => {
     expect(await read("volumes", NODE, {}, withSeries(...values))).toMatchObject({
       data_name: "data-server-2",
       words: [`data-server-2: Bound, 10Gi, ${use}`],

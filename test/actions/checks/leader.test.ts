@@ -32,7 +32,7 @@ describe("vault.leader", () => {
     });
   });
 
-  it("does not believe others about a leader that does not answer, but repeats the address", async () => {
+  it("does not believe others about a leader that does not respond, but repeats the address", async () => {
     const fake = createFakeCluster(["active", "standby", "standby"]);
     const { cluster } = fake;
     const [gone, ...others] = cluster.nodes;
@@ -76,7 +76,7 @@ describe("vault.leader", () => {
     });
   });
 
-  it("gives no name and no address to use when every node that answers is another cluster's", async () => {
+  it("gives no name and no address to use when every node that responds is another cluster's", async () => {
     const fake = createFakeCluster(["unreachable", "unreachable", "active"]);
     fake.node("vault-2").clusterId = "other";
     expect(await leader.read(contextOf(fake), {})).toEqual({

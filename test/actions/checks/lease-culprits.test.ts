@@ -17,8 +17,8 @@ type Options = {
 const PREFIX = /^((?:ns[^/]*\/)*)(auth\/)?([^/]+\/)/u;
 const sum = (leases: Leases): number => Object.values(leases).reduce((all, count) => all + count, 0);
 
-/** The keys that Vault answers, by path. */
-function answersOf(leases: Leases): ReadonlyMap<string, ReadonlySet<string>> {
+/** The keys that Vault returns, by path. */
+function keysByPath(leases: Leases): ReadonlyMap<string, ReadonlySet<string>> {
   const keys = new Map<string, Set<string>>();
   const add = (path: string, key: string) => keys.set(path, (keys.get(path) ?? new Set()).add(key));
   for (const [whole, count] of Object.entries(leases)) {
@@ -36,16 +36,16 @@ function answersOf(leases: Leases): ReadonlyMap<string, ReadonlySet<string>> {
 
 function worldOf(leases: Leases, { listMs = 1, total = sum(leases), fails = {} }: Options = {}) {
   let now = 0;
-  const answers = answersOf(leases);
+  const listings = keysByPath(leases);
   const keysAt = (path: string): readonly string[] => {
-    const reason = fails[path] ?? (path.includes("/lookup/") && !answers.has(path) ? "not-found" : undefined);
+    const reason = fails[path] ?? (path.includes("/lookup/") && !listings.has(path) ? "not-found" : undefined);
     if (reason !== undefined) throw new FailureError({ reason, retryable: false, message: `cannot read ${path}` });
-    return [...(answers.get(path) ?? [])];
+    return [...(listings.get(path) ?? [])];
   };
   const base = contextWithActive({
-    read: async ({ path, answer }) => {
+    read: async ({ path, response }) => {
       const keys = keysAt(path);
-      return answer.parse({
+      return response.parse({
         data: path.endsWith("namespaces") ? { keys } : Object.fromEntries(keys.map((key) => [key, {}])),
       });
     },

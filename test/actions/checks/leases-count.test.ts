@@ -29,9 +29,9 @@ describe("the count of leases", () => {
     const counts = Array.from({ length: 21 }, (_, index) => [`mount_${index}`, index + 1] as const);
     const irrevocableLeases = async () =>
       await Promise.resolve({ total: 231, byMountAccessor: Object.fromEntries(counts) });
-    const answer = await leasesCount.read(contextWithActive({ irrevocableLeases }), {});
-    expect(answer["irrevocable_by_mount"]).toHaveLength(20);
-    expect(answer).toMatchObject({ more: true, irrevocable: 231 });
+    const result = await leasesCount.read(contextWithActive({ irrevocableLeases }), {});
+    expect(result["irrevocable_by_mount"]).toHaveLength(20);
+    expect(result).toMatchObject({ more: true, irrevocable: 231 });
   });
 
   it.each([
@@ -44,7 +44,7 @@ describe("the count of leases", () => {
   });
 
   it("fails when the metrics are denied: that is no telemetry that is off", async () => {
-    const answer = await settle(leasesCount.read(contextWithActive({ stream: failing("denied") }), {}));
-    expect(answer).toMatchObject({ reason: "denied" });
+    const result = await settle(leasesCount.read(contextWithActive({ stream: failing("denied") }), {}));
+    expect(result).toMatchObject({ reason: "denied" });
   });
 });

@@ -8,19 +8,19 @@ import { contextOf, settle } from "../../contracts/action.contract.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 import { contextWithActive, streamOf } from "../with-active.ts";
 
-const answering = (data: unknown) => ({
-  read: async <T>({ answer }: { readonly answer: { readonly parse: (body: unknown) => T } }) =>
-    await Promise.resolve(answer.parse({ data })),
+const respondingWith = (data: unknown) => ({
+  read: async <T>({ response }: { readonly response: { readonly parse: (body: unknown) => T } }) =>
+    await Promise.resolve(response.parse({ data })),
 });
 
 describe("what our token may do", () => {
   it("is permitted to a root token, and on a path that Vault leaves out it is not", async () => {
     const held = { "sys/seal": ["root"], "sys/audit": ["read", "sudo"] };
-    const answer = await capabilities.read(contextWithActive(answering(held)), {
+    const result = await capabilities.read(contextWithActive(respondingWith(held)), {
       paths: "sys/seal,sys/audit , sys/mounts",
       capability: "sudo",
     });
-    expect(answer).toEqual({
+    expect(result).toEqual({
       permitted: false,
       missing_paths: ["sys/mounts"],
       paths: [
@@ -38,7 +38,7 @@ describe("what our token may do", () => {
       paths: Array.from({ length: 21 }, (_, index) => `sys/${index}`).join(","),
       said: "has 21 items",
     },
-  ])("refuses $name before anybody is asked", async ({ paths, said }) => {
+  ])("refuses $name before any request", async ({ paths, said }) => {
     const fake = createFakeCluster(["active"]);
     expect(await settle(capabilities.read(contextOf(fake), { paths }))).toMatchObject({
       reason: "refused",
@@ -66,7 +66,7 @@ describe("the key that encrypts storage", () => {
       gives: { term: 1, installed_seconds: 0, age_seconds: 0, encryptions: -1 },
     },
   ])("$name", async ({ data, gives }) => {
-    const context = { ...contextWithActive(answering(data)), clock: { now: () => Date.UTC(2026, 0, 1, 1) } };
+    const context = { ...contextWithActive(respondingWith(data)), clock: { now: () => Date.UTC(2026, 0, 1, 1) } };
     expect(await keyStatus.read(context, {})).toEqual(gives);
   });
 });
@@ -75,12 +75,12 @@ describe("the leases below a prefix", () => {
   it("are counted, and ten of them and of the prefixes are named in full", async () => {
     const keys = Array.from({ length: 24 }, (_, index) => (index % 2 === 0 ? `h${index}` : `role-${index}/`));
     const stream = async () => await streamOf(JSON.stringify({ data: { keys } }));
-    const answer = await leases.read(contextWithActive({ stream }), { prefix: "auth/userpass/login/" });
-    expect(answer).toMatchObject({ leases: 12, prefixes: 12, more: false });
-    expect(answer["sample"]).toHaveLength(10);
-    expect(answer["sample"]).toContain("auth/userpass/login/h0");
-    expect(answer["prefix_names"]).toHaveLength(10);
-    expect(answer["prefix_names"]).toContain("auth/userpass/login/role-1/");
+    const result = await leases.read(contextWithActive({ stream }), { prefix: "auth/userpass/login/" });
+    expect(result).toMatchObject({ leases: 12, prefixes: 12, more: false });
+    expect(result["sample"]).toHaveLength(10);
+    expect(result["sample"]).toContain("auth/userpass/login/h0");
+    expect(result["prefix_names"]).toHaveLength(10);
+    expect(result["prefix_names"]).toContain("auth/userpass/login/role-1/");
   });
 
   it.each(["", "/", "auth/userpass", "/auth/userpass/"])("are not listed below %j", async (prefix) => {
@@ -90,8 +90,8 @@ describe("the leases below a prefix", () => {
   });
 
   it("are not listed below what would be another path", async () => {
-    const answer = await settle(leases.read(contextWithActive({}), { prefix: "auth/../../raw/" }));
-    expect(answer).toMatchObject({ reason: "refused" });
+    const result = await settle(leases.read(contextWithActive({}), { prefix: "auth/../../raw/" }));
+    expect(result).toMatchObject({ reason: "refused" });
   });
 });
 
@@ -99,15 +99,15 @@ describe("somebody's token", () => {
   it("is reported with its identity's policies, and whether it may do everything", async () => {
     const policies = Array.from({ length: 25 }, (_, index) => `policy-${index}`);
     const data = { ttl: 0, expire_time: null, policies, identity_policies: ["policy-1", "root"], id: "s.secret" };
-    const answer = await token.read(contextWithActive(answering(data)), { accessor: "a1" });
-    expect(answer).toMatchObject({ exists: true, root: true, ttl_seconds: 0, expires: "" });
-    expect(answer["policies"]).toHaveLength(20);
-    expect(JSON.stringify(answer)).not.toContain("s.secret");
+    const result = await token.read(contextWithActive(respondingWith(data)), { accessor: "a1" });
+    expect(result).toMatchObject({ exists: true, root: true, ttl_seconds: 0, expires: "" });
+    expect(result["policies"]).toHaveLength(20);
+    expect(JSON.stringify(result)).not.toContain("s.secret");
   });
 });
 
 describe("a quota", () => {
-  it.each(["..", ".", "a/b", "-a", ""])("is not asked for by %j, which would be another path", async (name) => {
+  it.each(["..", ".", "a/b", "-a", ""])("is not requested by %j, which would be another path", async (name) => {
     const fake = createFakeCluster(["active"]);
     expect(await settle(quota.read(contextOf(fake), { name }))).toMatchObject({ reason: "refused" });
     expect(fake.calls).toEqual([]);

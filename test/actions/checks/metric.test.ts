@@ -47,7 +47,7 @@ describe("one metric of the active node", () => {
     { name: "vault core active" },
     { name: "vault_core_active{}" },
     { name: "vault_core_active", labels: "cluster=prod" },
-  ])("refuses $name $labels before anybody is asked", async (input) => {
+  ])("refuses $name $labels before any request", async (input) => {
     const fake = createFakeCluster(["active"]);
     expect(await settle(metric.read(contextOf(fake), input))).toMatchObject({ reason: "refused" });
     expect(fake.calls).toEqual([]);

@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { mountStatus } from "../../../src/actions/checks/mount-status.ts";
 import { oldestRequests } from "../../../src/actions/checks/oldest-requests.ts";
 import { certificateWithDates } from "../../../src/sandbox/vault/der.ts";
-import { policyRuleOf } from "../../../src/vault/answer-failure.ts";
+import { policyRuleOf } from "../../../src/vault/response-failure.ts";
 import { evaluatePolicy } from "../../contracts/evaluate-policy.ts";
 import { DAY, failure, pki } from "../../diagnosis/clients/fake-vault.ts";
 import { NOW } from "../../diagnosis/seen.ts";
@@ -14,24 +14,24 @@ const TABLES = {
 };
 
 async function run(check, mount, more) {
-  const answers = { ...TABLES, ...more };
-  const asked = [];
-  const answer = (endpoint) => {
+  const responses = { ...TABLES, ...more };
+  const requested = [];
+  const respond = (endpoint) => {
     if (endpoint.query?.help !== undefined) throw failure("not-found", "unsupported path", 404);
-    const found = answers[endpoint.path] ?? new Error(`nobody answers ${endpoint.path}`);
-    if (!endpoint.path.match(/\/(?:issuers|crl\/der)$/u)) asked.push(policyRuleOf({ method: "GET", ...endpoint }));
+    const found = responses[endpoint.path] ?? new Error(`nobody answers ${endpoint.path}`);
+    if (!endpoint.path.match(/\/(?:issuers|crl\/der)$/u)) requested.push(policyRuleOf({ method: "GET", ...endpoint }));
     if (found instanceof Error) throw found;
     return found;
   };
   const node = {
     read: async (endpoint) =>
-      endpoint.answer.parse(endpoint.path === "sys/in-flight-req" ? answer(endpoint) : { data: answer(endpoint) }),
-    stream: async (endpoint) => ({ body: [answer(endpoint)] }),
+      endpoint.response.parse(endpoint.path === "sys/in-flight-req" ? respond(endpoint) : { data: respond(endpoint) }),
+    stream: async (endpoint) => ({ body: [respond(endpoint)] }),
     health: async () => ({ hasVaultOnlyKeys: !("sys/namespaces" in (more ?? {})) }),
   };
   const context = { cluster: { activeNode: async () => node }, clock: { now: () => NOW }, signal: AbortSignal.any([]) };
   const result = await check.read(context, { mount });
-  return { ...result, uncovered: evaluatePolicy(check.policy, asked).uncovered };
+  return { ...result, uncovered: evaluatePolicy(check.policy, requested).uncovered };
 }
 
 describe("vault.mount-status", () => {
@@ -57,8 +57,8 @@ describe("vault.mount-status", () => {
     ["pk", {}, { cause: "not-mounted" }],
     ["auth_k8s/", config(NOW + DAY), { mount: "auth/k8s/", cause: "" }],
     ["pki", { "sys/mounts": failure("denied") }, { cause: "", unchecked: ["sys/mounts"] }],
-  ])("reads %s within its policy (case %#)", async (mount, answers, expected) => {
-    expect(await run(mountStatus, mount, answers)).toMatchObject({ ...expected, uncovered: [] });
+  ])("reads %s within its policy (case %#)", async (mount, responses, expected) => {
+    expect(await run(mountStatus, mount, responses)).toMatchObject({ ...expected, uncovered: [] });
   });
 });
 
@@ -97,14 +97,14 @@ describe("vault.oldest-requests", () => {
     ["pki/issue/app", "eu/pki", { mount: "eu/pki/", stuck: 1 }],
     ["eu/pki/issue/app", "", { mount: "eu/pki/", candidates: [] }],
     ["eu/pki/issue/app", "pki", { stuck: 0 }],
-  ])("allows for a namespace in the header of %s, when asked for '%s'", async (path, mount, expected) => {
-    const answers = {
+  ])("allows for a namespace in the header of %s, when queried for '%s'", async (path, mount, expected) => {
+    const responses = {
       "sys/in-flight-req": { own: since(0, "sys/in-flight-req"), other: since(44, path) },
       "sys/namespaces": { keys: ["eu/"] },
       "eu/sys/namespaces": { keys: [] },
       "eu/sys/mounts": { "pki/": { type: "pki", accessor: "q" }, "db/": { type: "database", accessor: "e" } },
       "eu/sys/auth": {},
     };
-    expect(await run(oldestRequests, mount, answers)).toMatchObject(expected);
+    expect(await run(oldestRequests, mount, responses)).toMatchObject(expected);
   });
 });

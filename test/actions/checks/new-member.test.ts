@@ -20,8 +20,8 @@ describe("vault.new-member", () => {
     { name: "is unknown to autopilot", change: { healthy: undefined }, expected: { healthy: false, caught_up: false } },
     { name: "is behind", change: { reportedIndex: 9_007_199_253_899 }, expected: { lag: 101, caught_up: false } },
   ])("is not ready while it $name", async ({ change, expected }) => {
-    const answer = await read(change);
-    expect(answer).toMatchObject({
+    const result = await read(change);
+    expect(result).toMatchObject({
       joined: true,
       id: "raft-2",
       address: "vault-2.example:8201",

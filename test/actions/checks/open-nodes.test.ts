@@ -40,7 +40,7 @@ describe("vault.open-nodes", () => {
     });
   });
 
-  it("names an open node also when Kubernetes cannot be asked, and says that the scale is unknown", async () => {
+  it("names an open node also when Kubernetes cannot be reached, and says that the scale is unknown", async () => {
     const context = contextOf(createFakeCluster(["standby", "sealed"]));
     expect(await openNodes.read({ ...context, services: {} }, { scaled_to_zero: true })).toMatchObject({
       open_nodes: ["vault-0"],

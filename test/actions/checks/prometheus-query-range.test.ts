@@ -6,8 +6,8 @@ import { createFakeCluster } from "../fake-cluster.ts";
 
 const NOW = Date.UTC(2026, 10, 22, 3);
 
-/** What the check answers when Prometheus gives these series, and how many bytes that is in a run's timeline. */
-async function ask(count: number, value: (step: number, index: number) => number, label = "vault-") {
+/** The check's result when Prometheus gives these series, and how many bytes that is in a run's timeline. */
+async function runCheck(count: number, value: (step: number, index: number) => number, label = "vault-") {
   const queryOne = async (): Promise<readonly Series[]> => await Promise.resolve([]);
   const queryRangeOf = async (_query: string, { from, stepMs }: { readonly from: number; readonly stepMs: number }) =>
     await Promise.resolve(
@@ -21,12 +21,12 @@ async function ask(count: number, value: (step: number, index: number) => number
     clock: { now: () => NOW },
     services: { prometheus: { query: queryOne, queryRange: queryRangeOf } },
   };
-  const answer = await prometheusQueryRange.read(context, { query: "up", window: "1h", unit: "s" });
-  const series = answer["series"] as readonly { readonly points: readonly number[] }[];
+  const result = await prometheusQueryRange.read(context, { query: "up", window: "1h", unit: "s" });
+  const series = result["series"] as readonly { readonly points: readonly number[] }[];
   return {
-    answer,
+    answer: result,
     drawn: series.filter(({ points }) => points.length > 0).length,
-    bytes: Buffer.byteLength(JSON.stringify(answer)),
+    bytes: Buffer.byteLength(JSON.stringify(result)),
   };
 }
 
@@ -34,9 +34,9 @@ const noise = (step: number, index: number): number => Math.sin(step * (index + 
 
 describe("how a value went, for a chart", () => {
   it("reports the window in milliseconds, the unit, and a number a step", async () => {
-    const { answer } = await ask(1, (step) => step);
-    expect(answer).toMatchObject({ to: NOW, from: NOW - 39 * 92_308, step: 92_308, unit: "s" });
-    expect(answer["series"]).toMatchObject([{ points: Array.from({ length: 40 }, (_, step) => step), gaps: [] }]);
+    const { answer: result } = await runCheck(1, (step) => step);
+    expect(result).toMatchObject({ to: NOW, from: NOW - 39 * 92_308, step: 92_308, unit: "s" });
+    expect(result["series"]).toMatchObject([{ points: Array.from({ length: 40 }, (_, step) => step), gaps: [] }]);
   });
 
   it.each([
@@ -44,19 +44,19 @@ describe("how a value went, for a chart", () => {
     { name: "three series", count: 3, drawn: 3, value: noise },
     { name: "five raft indexes", count: 5, drawn: 5, value: (step: number) => 123_456_789 + step * 7 },
   ])("draws all of $name in at most 4 kB", async ({ count, drawn, value }) => {
-    const asked = await ask(count, value);
-    expect(asked.drawn).toBe(drawn);
-    expect(asked.bytes).toBeLessThanOrEqual(4096);
+    const outcome = await runCheck(count, value);
+    expect(outcome.drawn).toBe(drawn);
+    expect(outcome.bytes).toBeLessThanOrEqual(4096);
   });
 
   it("draws fewer of ten series rather than more than 4 kB, and tells of all", async () => {
-    const asked = await ask(10, noise);
-    expect(asked.answer["series"]).toHaveLength(10);
-    expect(asked.drawn).toBeGreaterThanOrEqual(1);
-    expect(asked.bytes).toBeLessThanOrEqual(4096);
+    const outcome = await runCheck(10, noise);
+    expect(outcome.answer["series"]).toHaveLength(10);
+    expect(outcome.drawn).toBeGreaterThanOrEqual(1);
+    expect(outcome.bytes).toBeLessThanOrEqual(4096);
   });
 
   it("adds nothing to the result for ten series with long labels", async () => {
-    expect(await ask(10, noise, "x".repeat(180))).toMatchObject({ drawn: 0 });
+    expect(await runCheck(10, noise, "x".repeat(180))).toMatchObject({ drawn: 0 });
   });
 });

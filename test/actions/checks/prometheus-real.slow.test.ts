@@ -27,7 +27,7 @@ describeWith(["prometheus"], "the checks of Prometheus on a real one", () => {
     await directory[Symbol.asyncDispose]();
   });
 
-  const ask = async (check: Check, input: Record<string, string>): Promise<unknown> => {
+  const runCheck = async (check: Check, input: Record<string, string>): Promise<unknown> => {
     const context: ActionContext = { ...contextOf(createFakeCluster(["active"])), clock: { now: () => Date.now() } };
     return await settle(check.read({ ...context, services: { prometheus: client } }, input));
   };
@@ -42,14 +42,14 @@ describeWith(["prometheus"], "the checks of Prometheus on a real one", () => {
       gives: { found: true, value: 0, count: 2, max: 7, min: -3 },
     },
   ])("read $promql", async ({ promql, gives }) => {
-    expect(await ask(prometheusQuery, { query: promql })).toMatchObject(gives);
+    expect(await runCheck(prometheusQuery, { query: promql })).toMatchObject(gives);
   });
 
   it("read how a value went, and draw it", async () => {
     // Rises by one each second, whatever Prometheus has scraped.
-    const answer = await ask(prometheusQueryRange, { query: "vector(time())", window: "30m" });
-    expect(answer).toMatchObject({ found: true, count: 1, chart: "▁▁▁▁▁▂▂▂▂▂▃▃▃▃▃▄▄▄▄▄▅▅▅▅▅▆▆▆▆▆▇▇▇▇▇█████" });
-    const { first, last, min, max, avg } = answer as Record<"first" | "last" | "min" | "max" | "avg", number>;
+    const result = await runCheck(prometheusQueryRange, { query: "vector(time())", window: "30m" });
+    expect(result).toMatchObject({ found: true, count: 1, chart: "▁▁▁▁▁▂▂▂▂▂▃▃▃▃▃▄▄▄▄▄▅▅▅▅▅▆▆▆▆▆▇▇▇▇▇█████" });
+    const { first, last, min, max, avg } = result as Record<"first" | "last" | "min" | "max" | "avg", number>;
     expect([min, max]).toEqual([first, last]);
     expect(last - first).toBeCloseTo(1800, 0);
     expect(Math.abs(last - Date.now() / 1000)).toBeLessThan(60);
@@ -57,14 +57,14 @@ describeWith(["prometheus"], "the checks of Prometheus on a real one", () => {
   });
 
   it("report the value at each of 40 steps until now", async () => {
-    const answer = await ask(prometheusQueryRange, { query: "vector(time())", window: "30m", unit: "s" });
-    const { from, to, step, series } = answer as {
+    const result = await runCheck(prometheusQueryRange, { query: "vector(time())", window: "30m", unit: "s" });
+    const { from, to, step, series } = result as {
       readonly from: number;
       readonly to: number;
       readonly step: number;
       readonly series: readonly { readonly points: readonly number[]; readonly gaps: readonly number[] }[];
     };
-    expect(answer).toMatchObject({ unit: "s", step: Math.ceil(1_800_000 / 39) });
+    expect(result).toMatchObject({ unit: "s", step: Math.ceil(1_800_000 / 39) });
     expect(to - from).toBe(39 * step);
     expect(Math.abs(to - Date.now())).toBeLessThan(60_000);
     expect(series[0]?.gaps).toEqual([]);
@@ -75,7 +75,7 @@ describeWith(["prometheus"], "the checks of Prometheus on a real one", () => {
 
   it("report each of several series", async () => {
     const two = 'label_replace(vector(1), "n", "a", "", "") or label_replace(vector(2), "n", "b", "", "")';
-    expect(await ask(prometheusQueryRange, { query: two, window: "1h" })).toMatchObject({
+    expect(await runCheck(prometheusQueryRange, { query: two, window: "1h" })).toMatchObject({
       count: 2,
       min: 1,
       max: 2,
@@ -89,8 +89,8 @@ describeWith(["prometheus"], "the checks of Prometheus on a real one", () => {
 
   it("show where nothing was measured as a gap", async () => {
     const lately = `vector(1) and on() (vector(time()) > ${Date.now() / 1000 - 900})`;
-    const answer = await ask(prometheusQueryRange, { query: lately, window: "30m" });
-    const { chart, series } = answer as {
+    const result = await runCheck(prometheusQueryRange, { query: lately, window: "30m" });
+    const { chart, series } = result as {
       readonly chart: string;
       readonly series: readonly { readonly points: readonly number[]; readonly gaps: readonly number[] }[];
     };
@@ -101,7 +101,7 @@ describeWith(["prometheus"], "the checks of Prometheus on a real one", () => {
   });
 
   it("find nothing where nothing was measured", async () => {
-    expect(await ask(prometheusQueryRange, { query: "sealwatch_no_such_metric" })).toEqual({
+    expect(await runCheck(prometheusQueryRange, { query: "sealwatch_no_such_metric" })).toEqual({
       found: false,
       count: 0,
       first: 0,
@@ -122,11 +122,11 @@ describeWith(["prometheus"], "the checks of Prometheus on a real one", () => {
     { name: "what is no PromQL", input: { query: "up{" }, words: "parse error" },
     { name: "a function that does not exist", input: { query: "average(up)" }, words: "unknown function" },
   ])("quote Prometheus' error when it refuses $name", async ({ input, words }) => {
-    expect(await ask(prometheusQuery, input)).toMatchObject({
+    expect(await runCheck(prometheusQuery, input)).toMatchObject({
       reason: "refused",
       message: expect.stringContaining(words),
     });
-    expect(await ask(prometheusQueryRange, input)).toMatchObject({
+    expect(await runCheck(prometheusQueryRange, input)).toMatchObject({
       reason: "refused",
       message: expect.stringContaining(words),
     });

@@ -56,8 +56,8 @@ describe("vault.raft-peers", () => {
   });
 
   it("changes nothing when no node is given", async () => {
-    const answer = await raftPeers.read(contextOf(createFakeCluster(["active", "standby", "standby"])), {});
-    expect(answer).toMatchObject({ peer_known: false, peer_id: "", voters_after_removal: 3, healthy_after_removal: 3 });
+    const result = await raftPeers.read(contextOf(createFakeCluster(["active", "standby", "standby"])), {});
+    expect(result).toMatchObject({ peer_known: false, peer_id: "", voters_after_removal: 3, healthy_after_removal: 3 });
   });
 
   it("does not know a node that raft does not list, and names it as missing", async () => {
@@ -70,7 +70,7 @@ describe("vault.raft-peers", () => {
     });
   });
 
-  it("does not count a voter that autopilot still calls healthy but that does not answer", async () => {
+  it("does not count a voter that autopilot still calls healthy but that does not respond", async () => {
     const fake = createFakeCluster(["active", "unreachable", "standby"]);
     fake.node("vault-1").healthy = true;
     expect(await raftPeers.read(contextOf(fake), {})).toMatchObject({

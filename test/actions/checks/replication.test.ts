@@ -13,7 +13,7 @@ async function read(dr: object) {
   return await replication.read({ ...contextOf(fake), cluster }, {});
 }
 
-describe("vault.replication, with the documented answers of Vault Enterprise", () => {
+describe("vault.replication, with the documented responses of Vault Enterprise", () => {
   it("counts a secondary that never joined as missing, and then knows no lag", async () => {
     const status = { ...replicationOf("primary"), known_secondaries: ["other", "unused"], last_dr_wal: 230 };
 

@@ -28,7 +28,7 @@ describe("vault.seal-status", () => {
     expect(await sealStatus.read(contextOf(fake), { node: "vault-0" })).toMatchObject({ auto_unseal: auto });
   });
 
-  it("fails when the node does not answer: it is not known to be sealed", async () => {
+  it("fails when the node does not respond: it is not known to be sealed", async () => {
     const fake = createFakeCluster(["unreachable"]);
     expect(await settle(sealStatus.read(contextOf(fake), { node: "vault-0" }))).toMatchObject({
       reason: "unreachable",

@@ -52,7 +52,7 @@ describe("writing the points of a series", () => {
   });
 });
 
-describe("keeping an answer small", () => {
+describe("keeping a result small", () => {
   const series = (index: number, length: number) => ({
     labels: `{node="vault-${index}"}`,
     points: Array.from({ length }, (_, step) => 0.123 + step),

@@ -84,15 +84,15 @@ describe("vault.stability", () => {
   it("names who names another leader or none, who is behind, and whoever does not say", async () => {
     const fake = createFakeCluster(["standby", "standby", "sealed"]);
     fake.node("vault-1").index -= 101;
-    const answer = await stability.read(watching(fake, []).context, {});
-    expect(answer).toMatchObject({
+    const result = await stability.read(watching(fake, []).context, {});
+    expect(result).toMatchObject({
       known: false,
       leaderless_looks: 3,
       newest_names: ["vault-0"],
       behind_names: ["vault-1"],
       answering_names: ["vault-0", "vault-1"],
     });
-    expect(answer["words"]).toEqual([
+    expect(result["words"]).toEqual([
       "vault-0 knows no leader, index 9007199254000",
       "vault-1 knows no leader, index 9007199253898",
       "vault-2 does not report a leader (sealed or unreachable)",
@@ -114,9 +114,9 @@ describe("vault.stability", () => {
   it("says of a node of another cluster that it does not count", async () => {
     const fake = createFakeCluster(["active", "standby", "active"]);
     fake.node("vault-2").clusterId = "other";
-    const answer = await stability.read(watching(fake, []).context, {});
-    expect(answer).toMatchObject({ leader: "vault-0", most_active: 1, disagreeing_names: [] });
-    expect(answer["words"]).toContain("vault-2 is of another cluster (other) and does not count");
+    const result = await stability.read(watching(fake, []).context, {});
+    expect(result).toMatchObject({ leader: "vault-0", most_active: 1, disagreeing_names: [] });
+    expect(result["words"]).toContain("vault-2 is of another cluster (other) and does not count");
   });
 
   it("fails with the active node's name when a request limit hides since when it leads", async () => {

@@ -9,15 +9,15 @@ const peer = (id: string, address: string) => ({ id, address, non_voter: false }
 describe("vault.survivors", () => {
   it("writes peers.json for the nodes that hold data, from the member list of any node", async () => {
     const fake = createFakeCluster(["sealed", "standby", "uninitialized", "uninitialized", "removed"]);
-    const answer = await survivors.read(contextOf(fake), {});
-    expect(answer).toMatchObject({
+    const result = await survivors.read(contextOf(fake), {});
+    expect(result).toMatchObject({
       survivor_names: ["vault-0", "vault-1"],
       lost_names: ["vault-2", "vault-3", "vault-4"],
       newest_names: ["vault-1"],
       untold_names: ["vault-0"],
       complete: true,
     });
-    expect(JSON.parse(answer["peers_json"] as string)).toEqual([
+    expect(JSON.parse(result["peers_json"] as string)).toEqual([
       peer("raft-0", "vault-0.example:8201"),
       peer("raft-1", "vault-1.example:8201"),
     ]);
@@ -31,9 +31,9 @@ describe("vault.survivors", () => {
   });
 
   it("leaves blanks when every survivor is sealed, and says that it does", async () => {
-    const answer = await survivors.read(contextOf(createFakeCluster(["sealed", "unreachable", "frozen"])), {});
-    expect(answer).toMatchObject({ complete: false, newest_names: [], newest_index: 0, untold_names: ["vault-0"] });
-    expect(answer["peers_json"]).toContain('{"id":<node_id of vault-0>,"address":<cluster_addr of vault-0>');
+    const result = await survivors.read(contextOf(createFakeCluster(["sealed", "unreachable", "frozen"])), {});
+    expect(result).toMatchObject({ complete: false, newest_names: [], newest_index: 0, untold_names: ["vault-0"] });
+    expect(result["peers_json"]).toContain('{"id":<node_id of vault-0>,"address":<cluster_addr of vault-0>');
   });
 
   it("takes the members that a leader reported earlier when no node reports them now", async () => {
@@ -41,14 +41,14 @@ describe("vault.survivors", () => {
     const member = { id: "raft-0", node: "vault-0", address: "vault-0.example:8201", voter: true };
     const members = { value: [{ ...member, leader: false, healthy: true, lastContactMs: 0 }], at: -300_000 };
     const diagnose = async () => ({ ...evaluateSketch({ only: [] }), members });
-    const answer = await survivors.read({ ...context, services: { ...context.services, diagnose } }, {});
-    expect(answer).toMatchObject({ complete: true, members_minutes: 5 });
-    expect(JSON.parse(answer["peers_json"] as string)).toEqual([peer("raft-0", "vault-0.example:8201")]);
+    const result = await survivors.read({ ...context, services: { ...context.services, diagnose } }, {});
+    expect(result).toMatchObject({ complete: true, members_minutes: 5 });
+    expect(JSON.parse(result["peers_json"] as string)).toEqual([peer("raft-0", "vault-0.example:8201")]);
   });
 
-  it("leaves blanks when the token may not ask", async () => {
-    const answer = await survivors.read(contextOf(createFakeCluster(["denied", "unreachable", "unreachable"])), {});
-    expect(answer).toMatchObject({ complete: false, survivor_names: ["vault-0"] });
+  it("leaves blanks when the token is denied", async () => {
+    const result = await survivors.read(contextOf(createFakeCluster(["denied", "unreachable", "unreachable"])), {});
+    expect(result).toMatchObject({ complete: false, survivor_names: ["vault-0"] });
   });
 
   it("is not complete when nobody is left, whom no file helps", async () => {
@@ -104,7 +104,7 @@ describe("vault.survivors", () => {
     });
   });
 
-  it("calls no majority lost while a node of another cluster answers, and shows it no token", async () => {
+  it("reports no lost quorum while a node of another cluster responds, and shows it no token", async () => {
     const fake = createFakeCluster(["unreachable", "unreachable", "active"]);
     fake.node("vault-2").clusterId = "other";
     await expect(survivors.read(contextOf(fake), {})).rejects.toMatchObject({

@@ -98,10 +98,10 @@ describe("the versions of the nodes", () => {
     expect(await versions.read(contextOfVersions(reported), input)).toMatchObject(gives);
   });
 
-  it("refuse a target that is no version, before anybody is asked", async () => {
+  it("refuse a target that is no version, before any request", async () => {
     const fake = createFakeCluster(["active"]);
-    const answer = await settle(versions.read(contextOf(fake), { target: "latest" }));
-    expect(answer).toMatchObject({ reason: "refused", message: expect.stringContaining("a version like 1.21.2") });
+    const result = await settle(versions.read(contextOf(fake), { target: "latest" }));
+    expect(result).toMatchObject({ reason: "refused", message: expect.stringContaining("a version like 1.21.2") });
     expect(fake.calls).toEqual([]);
   });
 });

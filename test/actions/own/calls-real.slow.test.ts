@@ -95,7 +95,7 @@ const RUNBOOKS = {
   key: [{ id: "rotate", do: "rotate-key", with: { key: "${inputs.name}" } }],
 };
 
-const Answer = z.looseObject({ data: z.record(z.string(), z.unknown()).nullish() });
+const ResponseBody = z.looseObject({ data: z.record(z.string(), z.unknown()).nullish() });
 
 describeOnBoth(["openbao", "vault", "postgresql"], "calls of one's own", (product) => {
   const stack = new AsyncDisposableStack();
@@ -106,12 +106,12 @@ describeOnBoth(["openbao", "vault", "postgresql"], "calls of one's own", (produc
   let file: string;
   let folder: string;
 
-  const ask = async (method: string, path: string, ...rest: [body?: unknown, token?: string]) =>
+  const callVault = async (method: string, path: string, ...rest: [body?: unknown, token?: string]) =>
     await server.call(server.node("vault-0"), method, path, ...rest);
   const admin = async (method: string, path: string, body?: unknown) => {
-    const { statusCode, body: answer } = await ask(method, path, body);
-    if (statusCode >= 300) throw new Error(`${method} ${path}: ${statusCode} ${JSON.stringify(answer)}`);
-    return Answer.parse(answer ?? {}).data ?? {};
+    const { statusCode, body: result } = await callVault(method, path, body);
+    if (statusCode >= 300) throw new Error(`${method} ${path}: ${statusCode} ${JSON.stringify(result)}`);
+    return ResponseBody.parse(result ?? {}).data ?? {};
   };
 
   async function mountEngines(): Promise<void> {
@@ -210,8 +210,8 @@ describeOnBoth(["openbao", "vault", "postgresql"], "calls of one's own", (produc
   it("mints a token that works once, and for an enum only on the filled path", async () => {
     /** The outcome of each request with one minted token. */
     const tryWith = async (action: string, ...paths: string[]) => {
-      const asked = { action, run: "r", step: "s", ttlMs: 30_000, isSingleUse: true };
-      const session = await site.core.clusters.get("prod")?.operator.open(asked, {});
+      const mintRequest = { action, run: "r", step: "s", ttlMs: 30_000, isSingleUse: true };
+      const session = await site.core.clusters.get("prod")?.operator.open(mintRequest, {});
       const outcomes: unknown[] = [];
       for (const path of paths) {
         const sent = session?.cluster.node("vault-0").change({ method: "POST", path });
@@ -273,8 +273,8 @@ describeOnBoth(["openbao", "vault", "postgresql"], "calls of one's own", (produc
   it("delivers a wrapping token that outlives the minted one", async () => {
     await site.approve(await site.start("wrapped"), "bob");
     const { wrapped } = z.object({ wrapped: z.string() }).parse(JSON.parse(hook.received.at(-1)?.body ?? ""));
-    const { body } = await ask("POST", "sys/wrapping/unwrap", {}, wrapped);
-    expect(Object.keys(Answer.parse(body).data ?? {})).toContain("secret_id");
+    const { body } = await callVault("POST", "sys/wrapping/unwrap", {}, wrapped);
+    expect(Object.keys(ResponseBody.parse(body).data ?? {})).toContain("secret_id");
   });
 
   it("proves an effect by a value that changed", async () => {

@@ -98,22 +98,22 @@ describe("an HTTP request of one's own", () => {
   });
 
   it.each(["a/b", "..", "*", "+", "a?b", "%2e", "-a", "a#b", "a b", ""])("refuses %j in a path", async (value) => {
-    const asked = read({ inputs: ANY, http: { url: `${hook.url}/{value}` } }, { value });
-    await expect(asked).rejects.toThrow("could lead to another path");
+    const subject = read({ inputs: ANY, http: { url: `${hook.url}/{value}` } }, { value });
+    await expect(subject).rejects.toThrow("could lead to another path");
     expect(hook.received).toEqual([]);
   });
 
   it("follows no redirect, and does not take a bad status to mean that nothing was done", async () => {
     hook.answer.status = 307;
-    const asked = action({ http: { method: "POST", url: hook.url } }).perform(context, {});
-    await expect(asked).rejects.toMatchObject({
+    const subject = action({ http: { method: "POST", url: hook.url } }).perform(context, {});
+    await expect(subject).rejects.toMatchObject({
       reason: "server-error",
       message: expect.stringContaining("no redirect"),
     });
     expect(hook.received).toHaveLength(1);
   });
 
-  it("stops reading an answer of more than 1 MiB", async () => {
+  it("stops reading a response of more than 1 MiB", async () => {
     hook.answer.body = "x".repeat(1024 * 1024 + 1);
     await expect(read({ http: { url: hook.url } })).rejects.toMatchObject({ reason: "too-large" });
   });
@@ -121,8 +121,8 @@ describe("an HTTP request of one's own", () => {
   it("says that nothing was done when nothing listens", async () => {
     const gone = await startWebhook();
     await gone[Symbol.asyncDispose]();
-    const asked = action({ http: { method: "POST", url: gone.url } }).perform(context, {});
-    await expect(asked).rejects.toMatchObject({
+    const subject = action({ http: { method: "POST", url: gone.url } }).perform(context, {});
+    await expect(subject).rejects.toMatchObject({
       reason: "refused",
       message: expect.stringContaining("nothing listens"),
     });
@@ -136,8 +136,8 @@ describe("an HTTP request of one's own", () => {
 
   it("is not sent when the run's guard forbids it", async () => {
     const services = guardServices(context.services, async () => await Promise.reject(new Error("aborted meanwhile")));
-    const asked = action({ http: { method: "POST", url: hook.url } }).perform({ ...context, services }, {});
-    await expect(asked).rejects.toThrow("aborted meanwhile");
+    const subject = action({ http: { method: "POST", url: hook.url } }).perform({ ...context, services }, {});
+    await expect(subject).rejects.toThrow("aborted meanwhile");
     expect(hook.received).toEqual([]);
   });
 });

@@ -13,15 +13,15 @@ import { recordingLogger } from "../../app/recording-logger.ts";
 
 type Received = { readonly line: string; readonly headers: IncomingHttpHeaders; readonly body: string };
 
-/** A service on loopback. Unless a test sets `answer.body`, it repeats each request in its answer. */
+/** A service on loopback. Unless a test sets `answer.body`, it repeats each request in its response. */
 export async function startWebhook() {
   const received: Received[] = [];
   const answer: { status: number; body: string | undefined } = { status: 200, body: undefined };
   const server = createServer((request, response) => {
     void text(request).then((body) => {
-      const asked = { line: `${request.method} ${request.url}`, headers: request.headers, body };
-      received.push(asked);
-      return response.writeHead(answer.status, { location: "/elsewhere" }).end(answer.body ?? JSON.stringify(asked));
+      const incoming = { line: `${request.method} ${request.url}`, headers: request.headers, body };
+      received.push(incoming);
+      return response.writeHead(answer.status, { location: "/elsewhere" }).end(answer.body ?? JSON.stringify(incoming));
     });
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
@@ -85,13 +85,13 @@ export async function openSite(file: string) {
     },
     approve: async (run: OpenRun | FinishedRun, ...names: string[]) => {
       for (const name of names) {
-        const answer = await runs.ask({ type: "approve", runId: run.id, gateId: gateOf(run).id, by: person(name) });
+        const answer = await runs.request({ type: "approve", runId: run.id, gateId: gateOf(run).id, by: person(name) });
         if (!answer.ok) throw new Error(answer.why);
       }
       return await settled(run.id);
     },
     abort: async ({ id }: OpenRun | FinishedRun) =>
-      await runs.ask({ type: "abort", runId: id, reason: "enough", by: person("alice") }),
+      await runs.request({ type: "abort", runId: id, reason: "enough", by: person("alice") }),
   };
 }
 

@@ -6,7 +6,7 @@ import { fixture } from "../../diagnosis/outcomes/replay.ts";
 import { measured } from "./latency-facts.ts";
 
 it("the requests in flight on a real Vault whose database hangs are no noisy client", () => {
-  const requests = sysInFlightReq.answer.parse(JSON.parse(fixture("in-flight.json")));
+  const requests = sysInFlightReq.response.parse(JSON.parse(fixture("in-flight.json")));
   const at = 1000 * Math.max(...requests.map(({ startedAtSeconds }) => startedAtSeconds));
   const crowd = crowdOf([{ at, requests }], { paths: ["database/"], perSecond: () => 0 });
 

@@ -108,7 +108,7 @@ describe("who was served", () => {
   const request = (clientId: string, path: string, startedAtSeconds?: number) => ({ clientId, path, startedAtSeconds });
   const unknown = { paths: [], perSecond: () => undefined };
 
-  it("is the client with most, by the beginning of its id, on the mount that it asks most", () => {
+  it("is the client with most, by the beginning of its id, on the mount that it calls most", () => {
     const crowd = crowdOf(
       [
         {

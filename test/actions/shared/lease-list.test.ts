@@ -2,13 +2,13 @@ import { describe, expect, it } from "@jest/globals";
 import { LEASE_LIST_BYTES, readLeaseList } from "../../../src/actions/shared/leases.ts";
 
 describe("readLeaseList", () => {
-  it("reads the names of a whole answer, whatever is in them", async () => {
+  it("reads the names of a complete response, whatever is in them", async () => {
     const keys = ["h1", "role/", 'a"b\\c', "größe"];
     const body = pieces(JSON.stringify({ request_id: "1", data: { keys }, warnings: null }), 3);
     expect(await readLeaseList(body, "vault-0")).toEqual({ names: keys, more: false });
   });
 
-  it("reads the names up to the cut of a longer answer, and says that there are more", async () => {
+  it("reads the names up to the cut of a longer response, and says that there are more", async () => {
     const keys = Array.from({ length: 100_000 }, (_, index) => `h${String(index).padStart(64, "0")}`);
     const text = JSON.stringify({ request_id: "1", data: { keys } });
     expect(text.length).toBeGreaterThan(LEASE_LIST_BYTES);
@@ -21,7 +21,7 @@ describe("readLeaseList", () => {
     expect(names.length).toBeGreaterThanOrEqual(Math.floor(LEASE_LIST_BYTES / 68) - 1);
   });
 
-  it("leaves an answer that is longer, and reads no more of it", async () => {
+  it("closes a response that is longer, and reads no more of it", async () => {
     let given = 0;
     const endless = (async function* () {
       yield await Promise.resolve(new TextEncoder().encode('{"data":{"keys":['));
@@ -43,7 +43,7 @@ describe("readLeaseList", () => {
     });
   });
 
-  it("refuses a long answer that is no list", async () => {
+  it("refuses a long response that is no list", async () => {
     const page = `<html>${"x".repeat(LEASE_LIST_BYTES)}`;
     await expect(readLeaseList(pieces(page, 65_536), "vault-0")).rejects.toMatchObject({ reason: "invalid-answer" });
   });

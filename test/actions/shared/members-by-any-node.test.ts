@@ -1,15 +1,15 @@
 import { expect, it } from "@jest/globals";
-import { askWhoLeads } from "../../../src/actions/shared/nodes.ts";
+import { readLeaderReports } from "../../../src/actions/shared/nodes.ts";
 import { readMembersOfStandbys } from "../../../src/diagnosis/facts/layout.ts";
 import { contextOf } from "../../contracts/action.contract.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 
-it("asks no node with our token while the nodes name several clusters, and none is known as ours", async () => {
+it("calls no node with our token while the nodes name several clusters, and none is known as ours", async () => {
   const fake = createFakeCluster(["active", "standby", "standby"]);
   const members = async () =>
     await readMembersOfStandbys(
       fake,
-      (await askWhoLeads(contextOf(fake))).map(({ view }) => view),
+      (await readLeaderReports(contextOf(fake))).map(({ view }) => view),
       {},
     );
   expect(await members()).toHaveLength(3);

@@ -3,21 +3,21 @@ import { pause } from "../../../src/actions/shared/calls.ts";
 
 describe("a pause between two polls", () => {
   it.each([{ milliseconds: 0 }, { milliseconds: -1 }])(
-    "of $milliseconds ms asks nobody to wait",
+    "of $milliseconds ms does not wait",
     async ({ milliseconds }) => {
-      const asked: number[] = [];
-      const services = { pause: async (given: number) => void asked.push(await Promise.resolve(given)) };
+      const pauses: number[] = [];
+      const services = { pause: async (given: number) => void pauses.push(await Promise.resolve(given)) };
       await pause({ services, signal: new AbortController().signal }, milliseconds);
       await pause({ services: {}, signal: new AbortController().signal }, milliseconds);
-      expect(asked).toEqual([]);
+      expect(pauses).toEqual([]);
     },
   );
 
   it("is as long as the services' own clock makes it", async () => {
-    const asked: number[] = [];
-    const services = { pause: async (given: number) => void asked.push(await Promise.resolve(given)) };
+    const pauses: number[] = [];
+    const services = { pause: async (given: number) => void pauses.push(await Promise.resolve(given)) };
     await pause({ services, signal: new AbortController().signal }, 2000);
-    expect(asked).toEqual([2000]);
+    expect(pauses).toEqual([2000]);
   });
 
   it("ends with the signal", async () => {

@@ -15,7 +15,7 @@ import { createFakeCluster } from "../fake-cluster.ts";
 const CALL = { path: "sys/storage/raft/remove-peer", capabilities: ["update"] } as const;
 const OTHER = { path: "sys/storage/raft/configuration", capabilities: ["read"] } as const;
 
-describe("asking a simulated cluster what the token for actions may do", () => {
+describe("checking on a simulated cluster what the token for actions may do", () => {
   it.each([
     { name: "a token with the line", rules: [CALL], ok: true, value: "permitted" },
     { name: "a token without it", rules: [OTHER], ok: false, value: "missing" },
@@ -28,8 +28,8 @@ describe("asking a simulated cluster what the token for actions may do", () => {
   });
 });
 
-describe("asking a cluster that mints", () => {
-  it("asks nobody: role and policy are said, and what is said does not change", async () => {
+describe("a cluster that mints tokens", () => {
+  it("sends no request, and names the role and policy in a stable text", async () => {
     const { cluster, calls } = createFakeCluster(["active"]);
     const permitted = await readPermittedPrecondition(
       contextOf({ ...cluster, operator: fakeOperator(() => cluster, "minted") }),
@@ -69,7 +69,7 @@ describe("permissions that cannot be queried", () => {
   });
 });
 
-describeWith(["openbao", "openssl"], "asking a real cluster what the token for actions may do", () => {
+describeWith(["openbao", "openssl"], "checking on a real cluster what the token for actions may do", () => {
   let server: OpenBaoCluster;
 
   beforeAll(async () => {
@@ -83,8 +83,8 @@ describeWith(["openbao", "openssl"], "asking a real cluster what the token for a
   const create = async (body: object): Promise<string> => {
     const [node] = server.nodes;
     if (node === undefined) throw new Error("no node was started");
-    const answer = await server.call(node, "POST", "auth/token/create", body);
-    return (answer.body as { readonly auth: { readonly client_token: string } }).auth.client_token;
+    const result = await server.call(node, "POST", "auth/token/create", body);
+    return (result.body as { readonly auth: { readonly client_token: string } }).auth.client_token;
   };
 
   const tokens: readonly { name: string; token: () => Promise<string | undefined>; ok: boolean; value: string }[] = [

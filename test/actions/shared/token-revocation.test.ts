@@ -3,7 +3,7 @@ import { revokeToken } from "../../../src/actions/shared/tokens.ts";
 import { FailureError, type FailureReason } from "../../../src/lib/failure.ts";
 import { contextOf } from "../../contracts/action.contract.ts";
 import { fakeNode } from "../../vault/fake-node.ts";
-import { askAction } from "../ask-action.ts";
+import { bindAction } from "../bind-action.ts";
 import { createFakeCluster } from "../fake-cluster.ts";
 
 /** A node that fails one of the two calls, and says that the token has so many seconds left. */
@@ -69,7 +69,7 @@ describe("a token that Vault still knows after its revocation", () => {
       ended === undefined ? undefined : `vault_expire_revoke_by_token_count ${ended}\nvault_expire_num_leases 4800\n`;
     const pause = async (): Promise<void> => void fake.streams.set("sys/metrics", later);
 
-    const probe = await askAction("vault.revoke-accessor", { accessor: "a" }, { pause }).probe(fake, { now });
+    const probe = await bindAction("vault.revoke-accessor", { accessor: "a" }, { pause }).probe(fake, { now });
 
     expect(probe).toEqual({ verdict, evidence: expect.stringContaining(says) });
   });

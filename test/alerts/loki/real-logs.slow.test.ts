@@ -22,7 +22,7 @@ const EXPORTER = await readFile(join(packageRoot, "docs", "policies", "exporter.
 
 type Caller = "root" | "child of root" | "admin" | "weak" | "stranger";
 
-/** In this order: who calls what, the server's answer, and the one rule that counts the call, once. */
+/** In this order: who calls what, the server's response, and the one rule that counts the call, once. */
 const CALLS: readonly (readonly [caller: Caller, call: string, status: number, counted: string, body?: object])[] = [
   ["root", "GET sys/mounts", 200, "VaultRootTokenUsed"],
   ["child of root", "GET sys/mounts", 200, "VaultRootTokenUsed"],
@@ -109,13 +109,13 @@ describeOnBoth(["vault", "openbao"], "the filters of the rules for Loki, on a re
 
   afterAll(async () => await cluster[Symbol.asyncDispose]());
 
-  const ask = async (node: OpenBaoNode, caller: Caller, call: string, body?: object): Promise<number> => {
+  const send = async (node: OpenBaoNode, caller: Caller, call: string, body?: object): Promise<number> => {
     const [method = "", path = ""] = call.split(" ");
     return (await cluster.call(node, method, path, body, tokens[caller])).statusCode;
   };
 
   it.each(CALLS.map(([caller, call, status, counted, body]) => ({ caller, call, status, counted, body })))(
-    "count $call by $caller, answered with $status, for $counted",
+    "count $call by $caller, with status $status, for $counted",
     async ({ caller, call, status, counted, body }) => {
       // A standby does not pass a snapshot on, and OpenBao's cannot enable an audit device.
       const node = cluster.nodes.find((each) => each !== active && !/snapshot|sys\/audit/u.test(call)) ?? active;
@@ -123,10 +123,10 @@ describeOnBoth(["vault", "openbao"], "the filters of the rules for Loki, on a re
       if (call.endsWith("/tune"))
         await waitFor(
           "the mount on the standby",
-          async () => (await ask(node, caller, "GET sys/auth/cert/tune")) === 200 || undefined,
+          async () => (await send(node, caller, "GET sys/auth/cert/tune")) === 200 || undefined,
         );
 
-      const lines = await loggedDuring(cluster, async () => expect(await ask(node, caller, call, body)).toBe(status));
+      const lines = await loggedDuring(cluster, async () => expect(await send(node, caller, call, body)).toBe(status));
 
       expect(lines.length).toBeGreaterThanOrEqual(2);
       expect(countsIn(lines)).toEqual(counted === "no rule" ? {} : { [counted]: 1 });
@@ -135,10 +135,10 @@ describeOnBoth(["vault", "openbao"], "the filters of the rules for Loki, on a re
 
   it("count the start and the end of the shipped device in its own log", async () => {
     const file = join(active.directory, "shipped.log");
-    await ask(active, "admin", "PUT sys/audit/shipped", { type: "file", options: { file_path: file } });
+    await send(active, "admin", "PUT sys/audit/shipped", { type: "file", options: { file_path: file } });
     expect(countsIn(await linesOf(file))).toEqual({ VaultAuditDeviceChanged: 1 });
 
-    await ask(active, "admin", "DELETE sys/audit/shipped");
+    await send(active, "admin", "DELETE sys/audit/shipped");
     expect(countsIn(await linesOf(file))).toEqual({ VaultAuditDeviceChanged: 2 });
   });
 
@@ -160,7 +160,7 @@ describeOnBoth(["vault", "openbao"], "the filters of the rules for Loki, on a re
     { name: "works", caller: "admin", status: 204 },
   ] as const)("count a seal that $name", async ({ caller, status }) => {
     const lines = await loggedDuring(cluster, async () =>
-      expect(await ask(active, caller, "PUT sys/seal")).toBe(status),
+      expect(await send(active, caller, "PUT sys/seal")).toBe(status),
     );
 
     expect(countsIn(lines)).toEqual({ VaultSealCalled: 1 });

@@ -74,7 +74,7 @@ const OF_TLS: readonly Scene[] = [
       const demand = `tls_require_and_verify_client_cert = true\n  tls_client_ca_file = "${cluster.caFile}"\n  `;
       const restore = await editConfig(node, (config) => config.replace("tls_cert_file", `${demand}tls_cert_file`));
       await node.kill();
-      // `node.start` would wait for an answer, and has no client certificate either.
+      // `node.start` would wait for a response, and has no client certificate either.
       const [command, args] = [requireBinary(cluster.product), ["server", `-config=${configFile(directory)}`]];
       const server = await startOwnedProcess({
         name,
@@ -104,13 +104,13 @@ function passOn(incoming: IncomingMessage, outgoing: ServerResponse): void {
   if (way.isCut) return;
   const { method, headers, url = "" } = incoming;
   const shift = (time: string): string => String(Number(time) + way.aheadSeconds);
-  const onward = request(way.target + url, { method, headers, agent: false }, (answer) => {
+  const onward = request(way.target + url, { method, headers, agent: false }, (response) => {
     const end = (body: string) =>
       outgoing
-        .writeHead(answer.statusCode ?? 502, answer.headers)
+        .writeHead(response.statusCode ?? 502, response.headers)
         .end(body.replace(/(?<="server_time_utc":)\d+/u, shift));
-    if (url.startsWith("/v1/sys/health")) text(answer).then(end, () => outgoing.destroy());
-    else answer.pipe(outgoing.writeHead(answer.statusCode ?? 502, answer.headers));
+    if (url.startsWith("/v1/sys/health")) text(response).then(end, () => outgoing.destroy());
+    else response.pipe(outgoing.writeHead(response.statusCode ?? 502, response.headers));
   });
   incoming.pipe(onward.on("error", () => outgoing.destroy()));
 }

@@ -1,7 +1,7 @@
 /*
- * Vault Enterprise cannot be had for tests. A proxy before a real community server calls it Enterprise, and answers for
- * its licence and replication as HashiCorp documents them. So these scenes show the way from such an answer to the
- * card, and not that Vault gives that answer.
+ * Vault Enterprise cannot be had for tests. A proxy before a real community server calls it Enterprise, and responds
+ * for its licence and replication as HashiCorp documents them. So these test cases show the way from such a response to
+ * the card, and not that Vault gives that response.
  */
 import { once } from "node:events";
 import { createServer, request, type IncomingMessage, type ServerResponse } from "node:http";
@@ -16,7 +16,7 @@ const WELL = { expiresInDays: 200, terminatesInDays: 260, state: "stream-wals", 
 
 let reported = WELL;
 
-function ownAnswer(path = ""): object | undefined {
+function ownResponse(path = ""): object | undefined {
   const inDays = (days: number): string => new Date(systemClock.now() + days * 86_400_000).toISOString();
   if (path.startsWith("/v1/sys/license/status"))
     return {
@@ -37,24 +37,24 @@ function ownAnswer(path = ""): object | undefined {
   };
 }
 
-function answerAsEnterprise(vault: string, asked: IncomingMessage, response: ServerResponse): void {
-  const { url = "", method, headers } = asked;
+function handleAsEnterprise(vault: string, incoming: IncomingMessage, response: ServerResponse): void {
+  const { url = "", method, headers } = incoming;
   const send = (status: number, body: object): void =>
     void response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
-  const data = ownAnswer(url);
+  const data = ownResponse(url);
   if (data !== undefined) return send(200, { data });
-  const passed = request(vault, { path: url, method, headers }, (answer) => {
-    const { statusCode = 502 } = answer;
+  const passed = request(vault, { path: url, method, headers }, (upstream) => {
+    const { statusCode = 502 } = upstream;
     const asEnterprise = (health: unknown): void => send(statusCode, { ...(health as object), enterprise: true });
-    if (url.startsWith("/v1/sys/health")) json(answer).then(asEnterprise, () => response.destroy());
-    else answer.pipe(response.writeHead(statusCode, answer.headers));
+    if (url.startsWith("/v1/sys/health")) json(upstream).then(asEnterprise, () => response.destroy());
+    else upstream.pipe(response.writeHead(statusCode, upstream.headers));
   });
-  asked.pipe(passed.on("error", () => response.destroy()));
+  incoming.pipe(passed.on("error", () => response.destroy()));
 }
 
 const behindProxy: MakeSetup = async (hold) => {
   let vault = "";
-  const proxy = hold(createServer((asked, response) => answerAsEnterprise(vault, asked, response)));
+  const proxy = hold(createServer((incoming, response) => handleAsEnterprise(vault, incoming, response)));
   await once(proxy.listen(0, "127.0.0.1"), "listening");
   return {
     cluster: { nodes: 1 },
@@ -83,6 +83,10 @@ const SCENES: readonly Scene[] = [
   scene("VaultReplicationLagging", "a secondary stays in merkle-sync", { state: "merkle-sync" }),
 ];
 
-describeWith(["vault", "prometheus", "alertmanager"], "alerts of Vault Enterprise, with its documented answers", () => {
-  playScenes("vault", SCENES, behindProxy);
-});
+describeWith(
+  ["vault", "prometheus", "alertmanager"],
+  "alerts of Vault Enterprise, with its documented responses",
+  () => {
+    playScenes("vault", SCENES, behindProxy);
+  },
+);

@@ -67,11 +67,11 @@ describeOnBoth(
   },
 );
 
-/** Calls the active node with the root token, and gives the answer's body. */
+/** Calls the active node with the root token, and gives the response's body. */
 async function admin<T>(cluster: OpenBaoCluster, method: string, path: string, body?: object): Promise<T> {
-  const answer = await cluster.call(await cluster.activeNode(), method, path, body);
-  if (answer.statusCode >= 300) throw new Error(`cannot ${method} ${path}: ${JSON.stringify(answer)}`);
-  return answer.body as T;
+  const response = await cluster.call(await cluster.activeNode(), method, path, body);
+  if (response.statusCode >= 300) throw new Error(`cannot ${method} ${path}: ${JSON.stringify(response)}`);
+  return response.body as T;
 }
 
 async function createTokens({ cluster, hold }: Stage): Promise<Heal> {

@@ -67,7 +67,7 @@ describe("the canary", () => {
   const read = async (newest: object): Promise<string> => {
     const version = { created_time: "2026-02-01T10:00:00.123456789Z", deletion_time: "", destroyed: false };
     const data = { current_version: 2, versions: { 1: version, 2: { ...version, ...newest } } };
-    const copy: Read = async ({ answer }) => answer.parse({ data });
+    const copy: Read = async ({ response }) => response.parse({ data });
     return await readCanary(copy, { mount: "/team/kv/", path: "/canary" }, NOW);
   };
 

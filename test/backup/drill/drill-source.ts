@@ -38,7 +38,7 @@ export type PreparedDrill = {
   readonly restoreDrill: DrillSettings;
   /** Returns the file's path. */
   readonly takeSnapshot: (name: string) => Promise<string>;
-  /** Calls the active node as root, and throws unless it agrees. Returns the answer's body. */
+  /** Calls the active node as root, and throws unless it succeeds. Returns the response body. */
   readonly write: (path: string, body: unknown, method?: string) => Promise<unknown>;
 };
 
@@ -49,10 +49,10 @@ export async function prepareRestoreDrill(
   kms?: OpenBaoCluster,
 ): Promise<PreparedDrill> {
   const write: PreparedDrill["write"] = async (path, body, method = "POST") => {
-    const answer = await cluster.call(await cluster.activeNode(), method, path, body);
-    if (answer.statusCode >= 300)
-      throw new Error(`${path} answered ${answer.statusCode}: ${JSON.stringify(answer.body)}`);
-    return answer.body;
+    const response = await cluster.call(await cluster.activeNode(), method, path, body);
+    if (response.statusCode >= 300)
+      throw new Error(`${path} answered ${response.statusCode}: ${JSON.stringify(response.body)}`);
+    return response.body;
   };
   await write(`sys/mounts/${CANARY.mount}`, { type: "kv", options: { version: "2" } });
   // A new mount refuses writes while it upgrades itself.
@@ -131,9 +131,9 @@ export async function typeShare(command: string, share: string): Promise<void> {
   });
   let shown = "";
   terminal.stdout.on("data", (piece: Buffer) => {
-    const wasAsked = shown.includes("will be hidden");
+    const wasPrompted = shown.includes("will be hidden");
     shown += piece.toString();
-    if (!wasAsked && shown.includes("will be hidden")) terminal.stdin.write(`${share}\n`);
+    if (!wasPrompted && shown.includes("will be hidden")) terminal.stdin.write(`${share}\n`);
   });
   await once(terminal, "close");
 }
@@ -188,20 +188,24 @@ export async function startDrillSource(
       backups: [{ name: "nightly", directory: backups }],
       restoreDrill,
     };
-    const drill = async (asked: DrillOptions = {}): Promise<DrillResult> => {
-      const { snapshot, records, logger = silentLogger, signal = new AbortController().signal } = asked;
-      const written = { ...settings, ...asked.cluster, restoreDrill: { ...restoreDrill, ...asked.settings } };
+    const drill = async (drillOptions: DrillOptions = {}): Promise<DrillResult> => {
+      const { snapshot, records, logger = silentLogger, signal = new AbortController().signal } = drillOptions;
+      const written = {
+        ...settings,
+        ...drillOptions.cluster,
+        restoreDrill: { ...restoreDrill, ...drillOptions.settings },
+      };
       const client = clientOf(cluster, written);
       const activeNode: VaultCluster["activeNode"] = async (call) => {
-        await asked.beforeComparing?.();
+        await drillOptions.beforeComparing?.();
         return await client.activeNode(call);
       };
-      const holders = keyHolders(asked.shares ?? cluster.unsealKeys);
+      const holders = keyHolders(drillOptions.shares ?? cluster.unsealKeys);
       const progress = (text: string): void => {
-        asked.progress?.(text);
+        drillOptions.progress?.(text);
         holders(text);
       };
-      const environment = { env: { PATH: process.env["PATH"], ...asked.env } };
+      const environment = { env: { PATH: process.env["PATH"], ...drillOptions.env } };
       const request = { config: Cluster.parse(written), source: { ...client, activeNode }, destination: "nightly" };
       try {
         return await runRestoreDrill({ ...request, environment, snapshot, records, logger }, { signal, progress });

@@ -21,7 +21,7 @@ describeOnBoth(["vault", "openbao"], "a snapshot straight from a server", (produ
     };
     const before = await take();
     for (let count = 0; count < 5; count++) await cluster.call(node, "POST", "auth/token/create", { ttl: "1h" });
-    const askedAt = Date.now();
+    const requestedAt = Date.now();
     const after = await take();
     await dispatcher.close();
 
@@ -30,7 +30,7 @@ describeOnBoth(["vault", "openbao"], "a snapshot straight from a server", (produ
     expect(after.seal).toEqual({ type: "shamir", shares: 4, threshold: 3 });
     expect(after.index).toBeGreaterThan(before.index);
     // A tar's time is rounded to the second.
-    expect(after.writtenAt).toBeGreaterThan(askedAt - 1000);
+    expect(after.writtenAt).toBeGreaterThan(requestedAt - 1000);
     expect(after.writtenAt).toBeLessThan(Date.now() + 1000);
   });
 });

@@ -47,12 +47,22 @@ function world() {
     await waitFor(`${count} turns`, async () => turns >= count || undefined, { everyMs: 1, timeoutMs: 4000 });
     await time.advance(0);
   };
-  const untilAsked = async (): Promise<void> => {
+  const waitForRequest = async (): Promise<void> => {
     await waitFor("a request", async () => node.asked > 0 || undefined, { everyMs: 1 });
     await time.advance(0);
   };
   const stop = async () => void (await Promise.all(agents.map(async (agent) => await agent.stop())));
-  return { ...bucket, time, node, lines, lock, start, untilTurns, untilAsked, [Symbol.asyncDispose]: stop };
+  return {
+    ...bucket,
+    time,
+    node,
+    lines,
+    lock,
+    start,
+    untilTurns,
+    untilAsked: waitForRequest,
+    [Symbol.asyncDispose]: stop,
+  };
 }
 
 const samplesOf = (agent: SnapshotAgent) =>
@@ -97,7 +107,7 @@ describe("the snapshot agent", () => {
     expect([on.node.asked, second.state.lastAttempt]).toEqual([1, undefined]);
   });
 
-  it("does not ask the node for a second destination while the first is written", async () => {
+  it("does not call the node for a second destination while the first is written", async () => {
     await using on = world();
     on.node.body = stalling;
     on.start();

@@ -77,8 +77,8 @@ describe("a turn of the snapshot agent", () => {
     ["point", POINTER],
   ])("says so if it cannot %s %s, and completes that the next time without a new snapshot", async (operation, key) => {
     const { turnAt, faults, node, objects, storage } = world();
-    faults.before = (...asked) => {
-      if (asked.join() === `${operation},${key}`) throw failure("server-error", "cannot write it");
+    faults.before = (...args) => {
+      if (args.join() === `${operation},${key}`) throw failure("server-error", "cannot write it");
     };
     await expect(turnAt(0)).rejects.toThrow(`${FIRST} is intact and stored, but sealwatch cannot write it`);
     faults.before = undefined;
@@ -146,7 +146,7 @@ describe("a turn of the snapshot agent", () => {
     ["another id", REBUILT, ID],
     ["an id that begins alike", `${ID.slice(0, -1)}2`, ID],
     ["no id", undefined, undefined],
-  ])("keeps the old snapshots when a cluster with %s answers", async (_what, id, formerId) => {
+  ])("keeps the old snapshots when a cluster with %s responds", async (_what, id, formerId) => {
     const { turnAt, node, snapshots } = world({ last: 1 });
     node.id = formerId;
     await turnAt(0);

@@ -84,7 +84,7 @@ it.each([
 it.each([
   { cluster: "prod", says: /^ok .*scrapes sealwatch/u },
   { cluster: "stage", says: /^problem .*metrics of stage, but none of prod/u },
-])("asks a server that only answers queries for the metrics, here of $cluster", async ({ cluster, says }) => {
+])("queries a query-only server for the metrics, here of $cluster", async ({ cluster, says }) => {
   const data = { resultType: "vector", result: [{ metric: { vault_cluster: cluster }, value: [1, "1"] }] };
   await using mimir = await startRawServer((response, request) =>
     (request.url.endsWith("/query") ? json(200, { status: "success", data }) : json(404, {}))(response, request),

@@ -16,7 +16,7 @@ export const NOW = Date.parse("2026-01-15T12:00:00Z");
 
 export const DAY = 86_400_000;
 
-/** An answer that failed. */
+/** A failed request. */
 export function failed(reason: FailureReason, message = `cannot read it: ${reason}; mend it`): Outcome<never> {
   return { failure: { reason, retryable: false, message } };
 }
@@ -41,7 +41,7 @@ export function sample(name: string, value: number, labels: NativeSample["labels
   return { name, labels, value };
 }
 
-/** A standby without fault, with changes of its probe and of what was asked besides. */
+/** A healthy standby, with overrides for its probe and its other requests. */
 export function node(
   name: string,
   probe: Partial<NodeProbe> = {},
@@ -55,7 +55,7 @@ export function node(
       seal: undefined,
       leader: leader({ leaderAddress: "https://vault-0:8200" }),
       listener: { resolveMs: 0, connectMs: 1, tlsMs: 2, certificate: certificate() },
-      askedAt: NOW,
+      requestedAt: NOW,
       healthMs: 3,
       clockSkewSeconds: 0,
       failure: undefined,

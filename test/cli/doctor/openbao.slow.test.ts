@@ -107,7 +107,7 @@ describeWith(["openbao", "openssl"], "sealwatch doctor on a real OpenBao", () =>
     first.resume();
     expect(frozen.code).toBe(1);
     expect(frozen.err).toContain(`real: ${first.name} has not answered yet`);
-    // On a busy machine, autopilot has missed the node too by the time that the doctor asks.
+    // On a busy machine, autopilot has missed the node too by the time that doctor reads it.
     expect(problems(frozen.rows).filter(([rule]) => rule !== "members")).toEqual([["reachable", first.name]]);
 
     await waitFor("the node to answer", async () => await bao.call(first, "GET", "sys/health"));

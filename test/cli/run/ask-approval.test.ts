@@ -35,7 +35,7 @@ describe("askApproval", () => {
     expect((await ask(atGate(), undefined)).answer).toBeUndefined();
   });
 
-  it("asks for the cluster's name before break-glass, whatever the gate asks for, and says what it means", async () => {
+  it("asks for the cluster's name before break-glass, whatever the gate requires, and says what it means", async () => {
     const run = atGate();
     if (run.phase.name !== "gate") throw new Error("no gate");
     const gate = { ...run.phase.gate, phrase: undefined };

@@ -4,7 +4,7 @@ import type { Io } from "../../../src/cli/io.ts";
 import { followRun } from "../../../src/cli/run/follow-run.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import type { RunCommand } from "../../../src/runs/engine/commands.ts";
-import type { RunAnswer, RunRequest, RunService } from "../../../src/runs/runner/ports.ts";
+import type { RunResponse, RunRequest, RunService } from "../../../src/runs/runner/ports.ts";
 import {
   actor,
   attemptId,
@@ -214,7 +214,7 @@ describe("followRun", () => {
     expect(await world.code).toBe(1);
   });
 
-  it("asks no more when the input has ended, and goes on to follow", async () => {
+  it("stops prompting at the end of input, and keeps following", async () => {
     const world = follow([start, denied], async () => undefined);
     await waitFor("the question", async () => (world.questions.length > 0 ? true : undefined));
     await world.change([start, denied, aborted]);
@@ -249,7 +249,7 @@ function follow(
   commands: readonly RunCommand[],
   ask?: Io["ask"],
   after: readonly RunCommand[] = [],
-  refusals: readonly RunAnswer[] = [],
+  refusals: readonly RunResponse[] = [],
 ) {
   let current = commands;
   const questions: string[] = [];
@@ -269,7 +269,7 @@ function follow(
       const { run, events } = play(current);
       return run.status === "none" ? undefined : { run, version: events.length, head: "" };
     },
-    ask: async (request) => {
+    request: async (request) => {
       requests.push(request);
       const refused = left.shift();
       if (refused !== undefined) return refused;

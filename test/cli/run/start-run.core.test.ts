@@ -48,7 +48,7 @@ async function run(files: ClusterFiles, ...more: readonly string[]) {
   return await call(args, { VAULT: files.cluster.rootToken });
 }
 
-/** Asking what a token may do is a POST that changes nothing. */
+/** Reading a token's capabilities is a POST that changes nothing. */
 const changing = ({ cluster }: ClusterFiles) =>
   cluster.calls.filter(({ method, path }) => method !== "GET" && !path.endsWith("capabilities-self"));
 

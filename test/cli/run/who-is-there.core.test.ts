@@ -94,11 +94,11 @@ describe("whoIsThere", () => {
     expect(await world.who()).toMatchObject({ id: "oidc:sub-eve", role: undefined });
   });
 
-  it("keeps the issuer's keys from one answer to the next", async () => {
+  it("caches the issuer's keys between requests", async () => {
     await using issuer = await startIssuer();
     await using world = await open({ oidc: oidcOf(issuer) }, { issuer });
     await world.show({});
-    for (let answer = 0; answer < 3; answer++) await world.who();
+    for (let attempt = 0; attempt < 3; attempt++) await world.who();
     expect(issuer.asked).toHaveLength(2);
   });
 

@@ -160,8 +160,8 @@ describe("sealwatch demo", () => {
 
 async function stateOf(world: DemoWorld | undefined, node: string): Promise<string> {
   const address = world?.cluster.nodes.find(({ name }) => name === node)?.address;
-  const answer = await fetch(`${address}/v1/sys/seal-status`);
-  return ((await answer.json()) as { sealed: boolean }).sealed ? "sealed" : "unsealed";
+  const response = await fetch(`${address}/v1/sys/seal-status`);
+  return ((await response.json()) as { sealed: boolean }).sealed ? "sealed" : "unsealed";
 }
 
 function ticks(lines: readonly string[]): readonly string[] {

@@ -36,7 +36,7 @@ async function startWorld(rules: readonly PolicyRule[] = LINES) {
 }
 
 describe("sealwatch doctor", () => {
-  it("asks each Alertmanager for its silences, so that one that answers does not hide the other", async () => {
+  it("queries each Alertmanager for its silences, so that one that responds does not hide the other", async () => {
     await using well = await startRawServer(json(200, []));
     await using locked = await startRawServer(json(401, {}));
     const alertmanager = { token: { env: "VAULT_TOKEN" }, api: { urls: [well.address, locked.address] } };
@@ -79,7 +79,7 @@ describe("sealwatch doctor", () => {
     expect(world.cluster.calls.some((each) => each.path === path)).toBe(may);
   });
 
-  it("changes nothing: it reads, asks what the token may do, and no more", async () => {
+  it("changes nothing: it reads, checks what the token may do, and no more", async () => {
     await using world = await startWorld();
     await world.doctor();
     const changes = world.cluster.calls.filter(({ method }) => method !== "GET").map(({ path }) => path);
@@ -103,7 +103,7 @@ describe("sealwatch doctor", () => {
     ]);
   });
 
-  it("finds the sealed node, and asks the others all the same", async () => {
+  it("finds the sealed node, and checks the others all the same", async () => {
     await using world = await startWorld();
     world.cluster.seal("vault-2");
     const { code, rows } = await world.rows();
@@ -121,7 +121,7 @@ describe("sealwatch doctor", () => {
     expect(rows).toContainEqual(expect.objectContaining({ rule: "token", level: "warning" }));
   });
 
-  it("says that a frozen node has not answered, while it waits and at the end, and ends soon", async () => {
+  it("says that a frozen node has not responded, while it waits and at the end, and exits soon", async () => {
     await using world = await startWorld();
     const standby = standbyOf(world.cluster);
     world.cluster.freeze(standby);
@@ -135,7 +135,7 @@ describe("sealwatch doctor", () => {
     expect(out).toMatch(/ok +permissions/u);
   });
 
-  it("says what is wrong with a token that nobody knows, and asks strangers for nothing with it", async () => {
+  it("says what is wrong with an unknown token, without printing it", async () => {
     await using world = await startWorld();
     const { code, out } = await call(["doctor", "--config", world.config], {
       VAULT_TOKEN: "s.unknowncanary0000000000",

@@ -46,7 +46,7 @@ describe("sealwatch policy", () => {
     expect(paths(out)).toContain("sys/rotate");
   });
 
-  it("does not ask for the token that can only be made with this policy", async () => {
+  it("does not require the token that can only be made with this policy", async () => {
     await using files = await startClusterFiles({
       clusters: [{ name: "prod", nodes: NODES, token: { file: "not-yet" } }],
     });
@@ -62,7 +62,7 @@ describe("sealwatch policy", () => {
     }
   });
 
-  it("asks for less when fewer collectors are enabled", async () => {
+  it("grants less when fewer collectors are enabled", async () => {
     await using files = await startClusterFiles({ exporter: { collectors: ["node"] } });
     const { out } = await call(["policy", "exporter", "--config", files.config]);
     expect(paths(out)).toEqual([]);

@@ -111,7 +111,7 @@ describe("sealwatch runbook new", () => {
       expect(await read("a.test.yaml")).toMatchObject({ config: "sealwatch.conf", inputs: { key: "k-7" } });
     });
 
-    it("says that it cannot guess an answer that must fit a pattern", async () => {
+    it("says that it cannot guess a response that must fit a pattern", async () => {
       expect((await own("a", "--action", "count-files")).out).toContain("The test fails until you replace A LINE");
     });
   });

@@ -31,7 +31,7 @@ describe("sealwatch runs", () => {
     ]);
   });
 
-  it("lists only as many as are asked for, and refuses what is no number", async () => {
+  it("lists only as many as requested, and refuses a limit that is not a number", async () => {
     await using files = await startClusterFiles();
     await keepRuns(files, { R1: toManual, R2: toManual, R3: toManual });
     const { out } = await call(["runs", "--limit", "2", "--config", files.config]);

@@ -74,7 +74,7 @@ describe("sealwatch slack check", () => {
     });
   });
 
-  it("does not ask for the scope of public channels where all are private", async () => {
+  it("does not require the scope of public channels where all are private", async () => {
     const { rows } = await rowsOf({
       standIn: {
         scopes: ["commands", "chat:write", "files:write", "groups:history"],

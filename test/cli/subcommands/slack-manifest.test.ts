@@ -20,7 +20,7 @@ async function manifest(parts: object, ...args: readonly string[]) {
 }
 
 describe("sealwatch slack manifest", () => {
-  it("asks for what the configuration needs and no more, before there is any token", async () => {
+  it("requests what the configuration needs and no more, before there is any token", async () => {
     const { code, read } = await manifest({ slack: SLACK });
     expect(code).toBe(0);
     const { oauth_config: auth, settings } = read();

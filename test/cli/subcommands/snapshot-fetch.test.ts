@@ -52,7 +52,7 @@ describe("sealwatch snapshot fetch", () => {
   it.each([
     ["3.snap", "3.snap cannot be used; leave out --snapshot"],
     ["4.snap", "there is no 4.snap; leave out --snapshot"],
-  ])("leaves no file when %s is asked for", async (name, why) => {
+  ])("leaves no file when %s is requested", async (name, why) => {
     expect(await fetchWith("--snapshot", name)).toMatchObject({ code: 1, out: "", err: expect.stringContaining(why) });
     expect(await readdir(at("out"))).toEqual([]);
   });

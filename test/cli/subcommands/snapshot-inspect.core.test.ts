@@ -132,12 +132,12 @@ describe("snapshot inspect of a URL", () => {
   const PATH = "/a.snap?X-Amz-Signature=canary%2B&b=1";
 
   async function serve(listener: RequestListener) {
-    const asked: string[] = [];
-    const server = createServer(listener).on("request", ({ url = "" }) => asked.push(url));
+    const requests: string[] = [];
+    const server = createServer(listener).on("request", ({ url = "" }) => requests.push(url));
     await once(server.listen(0, "127.0.0.1"), "listening");
     const host = `127.0.0.1:${(server.address() as AddressInfo).port}`;
     const close = (): void => server.close().closeAllConnections();
-    return { host, url: `http://${host}${PATH}`, asked, [Symbol.dispose]: close };
+    return { host, url: `http://${host}${PATH}`, asked: requests, [Symbol.dispose]: close };
   }
 
   it("sends the query as it is, through the proxy, and never shows it", async () => {
@@ -148,7 +148,7 @@ describe("snapshot inspect of a URL", () => {
     expect([server.asked, proxy.tunnels]).toEqual([[PATH], [server.host]]);
   });
 
-  const answers: readonly (readonly [string, RequestListener, string])[] = [
+  const responses: readonly (readonly [string, RequestListener, string])[] = [
     ["has expired", (_request, response) => response.writeHead(403).end(PATH), "403; it needs a presigned URL"],
     ["is wrong", (_request, response) => response.writeHead(404).end(), "404; check the URL"],
     ["redirects", (_request, response) => response.writeHead(302, { location: PATH }).end(), "does not follow"],
@@ -159,7 +159,7 @@ describe("snapshot inspect of a URL", () => {
     ],
   ];
 
-  it.each(answers)("says nothing about a snapshot whose URL %s", async (_what, listener, why) => {
+  it.each(responses)("says nothing about a snapshot whose URL %s", async (_what, listener, why) => {
     using server = await serve(listener);
     const result = await inspect(server.url);
     expect(result).toEqual({ code: 2, out: "", err: expect.stringContaining(why) });

@@ -95,7 +95,7 @@ describe("sealwatch status", () => {
     expect(new Set(files.cluster.calls.map(({ method }) => method))).toEqual(new Set(["GET"]));
   });
 
-  it("logs in for a person at a terminal, and for a script that asks", async () => {
+  it("logs in for a person at a terminal, and for a script that requests it", async () => {
     await using files = await startClusterFiles();
     const nodes = files.cluster.nodes.map(({ name, address }) => ({ name, address }));
     const auth = { method: "approle", roleId: "r", secretId: { env: "SECRET_ID" } };
@@ -111,7 +111,7 @@ describe("sealwatch status", () => {
     expect(logins()).toBeGreaterThan(atTerminal);
   });
 
-  it("gives the reason when a proxy answers 502 in place of a standby", async () => {
+  it("gives the reason when a proxy returns 502 in place of a standby", async () => {
     await using files = await startClusterFiles();
     await using proxy = createServer((_, response) => response.writeHead(502).end("Bad Gateway"));
     await once(proxy.listen(0, "127.0.0.1"), "listening");

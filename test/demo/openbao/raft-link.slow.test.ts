@@ -35,7 +35,7 @@ it("passes bytes on both ways, in order; a cut breaks what is open and what come
 });
 
 describeWith(["openbao"], "a cluster with links", () => {
-  it("loses a voter whose link is cut, while its API answers, and has it back when the link is mended", async () => {
+  it("loses a voter whose link is cut, while its API responds, and has it back when the link is restored", async () => {
     await using cluster = await openBaoForTest({ nodes: 3, links: true });
     const leader = await cluster.activeNode();
     const standby = cluster.nodes.find((node) => node !== leader);

@@ -46,7 +46,7 @@ export async function openStandIn(options: Partial<SlackStandInOptions> = {}): P
   });
 }
 
-export type Answer = { readonly [key: string]: unknown };
+export type JsonBody = { readonly [key: string]: unknown };
 
 /** Calls a method of the Web API the way the SDK does. */
 export async function call(
@@ -54,7 +54,7 @@ export async function call(
   method: string,
   args: Readonly<Record<string, unknown>> = {},
   token: string = TOKENS.botToken,
-): Promise<Answer> {
+): Promise<JsonBody> {
   const fields = Object.entries(args)
     .filter(([, value]) => value !== undefined)
     .map(([key, value]): [string, string] => [key, typeof value === "string" ? value : JSON.stringify(value)]);
@@ -64,26 +64,26 @@ export async function call(
     body: new URLSearchParams(fields),
   });
   const retryAfter = response.headers.get("retry-after");
-  return { status: response.status, retryAfter, ...((await response.json()) as Answer) };
+  return { status: response.status, retryAfter, ...((await response.json()) as JsonBody) };
 }
 
 /** A connection of Socket Mode and what came over it. */
-export type Connection = { readonly socket: WebSocket; readonly got: Answer[] };
+export type Connection = { readonly socket: WebSocket; readonly got: JsonBody[] };
 
-/** Connects as an app that acks what it gets with `answer`; `undefined` is no ack. */
+/** Connects as an app that acks what it gets with `respond`; `undefined` is no ack. */
 export async function connect(
   slack: SlackStandIn,
-  answer: (envelope: Answer) => unknown = () => ({}),
+  respond: (envelope: JsonBody) => unknown = () => ({}),
 ): Promise<Connection> {
   const { url } = await call(slack, "apps.connections.open", {}, TOKENS.appToken);
   const socket = new WebSocket(String(url));
-  const got: Answer[] = [];
+  const got: JsonBody[] = [];
   await new Promise<void>((resolve) => {
     socket.on("message", (data: Buffer) => {
-      const message = JSON.parse(data.toString("utf8")) as Answer;
+      const message = JSON.parse(data.toString("utf8")) as JsonBody;
       got.push(message);
       if (message["type"] === "hello" || message["type"] === "disconnect") resolve();
-      const payload = message["envelope_id"] === undefined ? undefined : answer(message);
+      const payload = message["envelope_id"] === undefined ? undefined : respond(message);
       if (payload !== undefined) socket.send(JSON.stringify({ envelope_id: message["envelope_id"], payload }));
     });
   });
@@ -91,8 +91,8 @@ export async function connect(
 }
 
 /** Gives the payload of the last envelope that came over a connection. */
-export function lastPayload({ got }: Connection): Answer {
-  return (got.at(-1) ?? {})["payload"] as Answer;
+export function lastPayload({ got }: Connection): JsonBody {
+  return (got.at(-1) ?? {})["payload"] as JsonBody;
 }
 
 /** Waits for a condition, a turn of the event loop at a time; throws when it does not come within ten seconds. */

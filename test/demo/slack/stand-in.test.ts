@@ -23,14 +23,14 @@ async function open(now: () => number = () => 1_000_000, ackMs = 3000): Promise<
   });
 }
 
-type Answer = { readonly [key: string]: unknown };
+type JsonBody = { readonly [key: string]: unknown };
 
 async function call(
   slack: SlackStandIn,
   method: string,
   args: Readonly<Record<string, unknown>> = {},
   token = TOKENS.botToken,
-): Promise<Answer> {
+): Promise<JsonBody> {
   const form = new URLSearchParams(
     Object.entries(args).map(([key, value]): [string, string] => [
       key,
@@ -45,32 +45,32 @@ async function call(
   return {
     status: response.status,
     retryAfter: response.headers.get("retry-after"),
-    ...((await response.json()) as Answer),
+    ...((await response.json()) as JsonBody),
   };
 }
 
-/** A client that acks what it gets with `answer`; `silent` does not. */
+/** A client that acks what it gets with `respond`; `silent` does not. */
 async function connect(
   slack: SlackStandIn,
-  answer: (envelope: Answer) => unknown = () => ({}),
-): Promise<{ readonly socket: WebSocket; readonly got: Answer[] }> {
+  respond: (envelope: JsonBody) => unknown = () => ({}),
+): Promise<{ readonly socket: WebSocket; readonly got: JsonBody[] }> {
   const { url } = await call(slack, "apps.connections.open", {}, TOKENS.appToken);
   const socket = new WebSocket(String(url));
-  const got: Answer[] = [];
+  const got: JsonBody[] = [];
   await new Promise<void>((resolve) => {
     socket.on("message", (data: Buffer) => {
-      const message = JSON.parse(data.toString("utf8")) as Answer;
+      const message = JSON.parse(data.toString("utf8")) as JsonBody;
       got.push(message);
       if (message["type"] === "hello") resolve();
-      const payload = message["envelope_id"] === undefined ? undefined : answer(message);
+      const payload = message["envelope_id"] === undefined ? undefined : respond(message);
       if (payload !== undefined) socket.send(JSON.stringify({ envelope_id: message["envelope_id"], payload }));
     });
   });
   return { socket, got };
 }
 
-function lastPayload(got: readonly Answer[]): Answer {
-  return (got.at(-1) ?? {})["payload"] as Answer;
+function lastPayload(got: readonly JsonBody[]): JsonBody {
+  return (got.at(-1) ?? {})["payload"] as JsonBody;
 }
 
 const view = (
@@ -180,7 +180,7 @@ describe("the stand-in's web api", () => {
     await using slack = await open(() => now);
     slack.tighten("chat.update", { perMinute: 30, burst: 2 });
     const { ts } = await call(slack, "chat.postMessage", { channel: "C1", text: "root" });
-    const update = async (): Promise<Answer> => await call(slack, "chat.update", { channel: "C1", ts, text: "x" });
+    const update = async (): Promise<JsonBody> => await call(slack, "chat.update", { channel: "C1", ts, text: "x" });
     await update();
     await update();
     expect(await update()).toMatchObject({ status: 429, retryAfter: "2", error: "ratelimited" });
@@ -201,11 +201,11 @@ describe("the stand-in's web api", () => {
     expect(slack.messages()).toHaveLength(2);
   });
 
-  it("takes a call and never answers when it is told to be silent, and does nothing", async () => {
+  it("accepts a call without effect or response under the fault `silent`", async () => {
     const slack = await open();
     slack.failNext("chat.postMessage", "silent");
     const pending = call(slack, "chat.postMessage", { channel: "C1", text: "one" });
-    // Answered after the silent call was taken.
+    // Gets its response after the hanging call was received.
     while (!slack.payloads().some(({ via }) => via === "chat.postMessage")) await call(slack, "auth.test");
     expect(slack.messages()).toHaveLength(0);
     await Promise.all([expect(pending).rejects.toThrow("fetch failed"), slack[Symbol.asyncDispose]()]);
@@ -310,24 +310,24 @@ describe("the stand-in's people", () => {
 
   it("keep a modal with errors, and see it close without", async () => {
     await using slack = await open();
-    let answer: unknown = { response_action: "errors", errors: { b: "no" } };
+    let response: unknown = { response_action: "errors", errors: { b: "no" } };
     const { socket, got } = await connect(slack, (envelope) =>
-      (envelope["payload"] as Answer)["type"] === "view_submission" ? answer : {},
+      (envelope["payload"] as JsonBody)["type"] === "view_submission" ? response : {},
     );
     await slack.as("U1").slash("/vault", "x");
     await call(slack, "views.open", { trigger_id: lastPayload(got)["trigger_id"], view: view() });
     expect(await slack.as("U1").submit("ask", { b: "why" })).toEqual({ outcome: "errors", errors: { b: "no" } });
     expect(got.at(-1)).toMatchObject({ payload: { view: { state: { values: { b: { a: { value: "why" } } } } } } });
-    answer = { response_action: "errors", errors: { nowhere: "no" } };
+    response = { response_action: "errors", errors: { nowhere: "no" } };
     await expect(slack.as("U1").submit("ask", {})).rejects.toThrow("no input of the view");
     await expect(slack.as("U1").submit("ask", { nowhere: "x" })).rejects.toThrow('cannot fill "nowhere"');
-    answer = {};
+    response = {};
     expect(await slack.as("U1").submit("ask", { b: "why" })).toEqual({ outcome: "closed" });
     expect(slack.views("U1")).toEqual([]);
     socket.terminate();
   });
 
-  it("are answered at a response address five times in thirty minutes", async () => {
+  it("accept replies at a response URL five times in thirty minutes", async () => {
     let now = 0;
     await using slack = await open(() => now);
     const { socket, got } = await connect(slack);
@@ -335,16 +335,16 @@ describe("the stand-in's people", () => {
       await slack.as("U1").slash("/vault", "x");
       return String(lastPayload(got)["response_url"]);
     };
-    const answer = async (url: string): Promise<number> =>
+    const response = async (url: string): Promise<number> =>
       (await fetch(url, { method: "POST", body: JSON.stringify({ text: "hi" }) })).status;
     const url = await address();
     const statuses = [];
-    for (let index = 0; index < 6; index++) statuses.push(await answer(url));
+    for (let index = 0; index < 6; index++) statuses.push(await response(url));
     expect(statuses).toEqual([200, 200, 200, 200, 200, 404]);
     expect(slack.ephemerals("U1")).toHaveLength(5);
     const late = await address();
     now += 30 * 60_000 + 1;
-    expect(await answer(late)).toBe(404);
+    expect(await response(late)).toBe(404);
     socket.terminate();
   });
 
@@ -364,7 +364,7 @@ describe("the stand-in's people", () => {
     socket.terminate();
   });
 
-  it("take turns on the connections, which are asked to go before they are closed", async () => {
+  it("rotate over the connections, which are warned before they are closed", async () => {
     await using slack = await open();
     const first = await connect(slack);
     const second = await connect(slack);

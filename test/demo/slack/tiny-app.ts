@@ -5,14 +5,14 @@ import type { AddressInfo } from "node:net";
 /** A request as the tiny app got it. */
 export type Got = { readonly headers: IncomingHttpHeaders; readonly body: string; readonly signed: boolean };
 
-/** What the tiny app answers; `undefined` is never. */
+/** The tiny app's response; with `undefined` it never responds. */
 export type Reply =
   { readonly status: number; readonly body?: string; readonly headers?: Readonly<Record<string, string>> } | undefined;
 
 /** An app behind a Request URL that keeps what it gets. */
 export type TinyApp = AsyncDisposable & { readonly url: string; readonly got: readonly Got[] };
 
-/** Starts an app that checks signatures by Slack's published recipe and answers as told. */
+/** Starts an app that checks signatures by Slack's published recipe and responds as scripted. */
 export async function startTinyApp(
   secret: string,
   reply: (got: Got) => Reply = () => ({ status: 200 }),
@@ -27,8 +27,8 @@ export async function startTinyApp(
       const mac = createHmac("sha256", secret).update(`v0:${timestamp}:${body}`).digest("hex");
       const item = { headers: request.headers, body, signed: request.headers["x-slack-signature"] === `v0=${mac}` };
       got.push(item);
-      const answer = reply(item);
-      if (answer !== undefined) response.writeHead(answer.status, answer.headers).end(answer.body);
+      const scripted = reply(item);
+      if (scripted !== undefined) response.writeHead(scripted.status, scripted.headers).end(scripted.body);
     });
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", () => resolve()));

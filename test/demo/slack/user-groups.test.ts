@@ -64,7 +64,7 @@ describe("the stand-in's user groups", () => {
     expect(await call(slack, method, { usergroup: "S0DBA" })).toEqual({ status: 200, ok: false, error });
   });
 
-  it("may be asked for twenty times a minute", async () => {
+  it("may be requested twenty times a minute", async () => {
     await using slack = await open();
     for (let count = 0; count < 20; count++)
       expect(await call(slack, "usergroups.users.list", { usergroup: "S0DBA" })).toMatchObject({ status: 200 });

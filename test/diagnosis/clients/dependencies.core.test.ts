@@ -129,8 +129,8 @@ describe("a named token", () => {
     ["expires today", life(5 * HOUR), ["token-expiry-imminent"]],
     ["never expires", life(0, { expire_time: null }), []],
     ["was never seen", { [LOOKUP]: failure("not-found") }, ["token-expires"]],
-  ])("is evaluated correctly when it %s", async (_case, answers, expected) => {
-    expect(names(await watch(answers, { tokens }).after())).toEqual(expected);
+  ])("is evaluated correctly when it %s", async (_case, responses, expected) => {
+    expect(names(await watch(responses, { tokens }).after())).toEqual(expected);
   });
 
   it("is looked up when clients are refused, and pages if it is gone; its accessor is not kept", async () => {
@@ -168,14 +168,14 @@ describe("a mount", () => {
   });
 
   it("that is half disabled, or already gone, is not taken for a missing plugin", async () => {
-    const answering = (message: string) =>
+    const respondingWith = (message: string) =>
       watch({
         ...unloaded,
         "auth/ldap/sealwatch-probe": failure("not-found", `no handler for route. ${message}`, 404),
       });
-    const tainted = answering("route entry or namespace is tainted.");
+    const tainted = respondingWith("route entry or namespace is tainted.");
 
-    expect(await answering("route entry not found.").after()).toEqual([]);
+    expect(await respondingWith("route entry not found.").after()).toEqual([]);
     expect(await tainted.after()).toEqual(["mount-unavailable auth/ldap/: it is being disabled or moved"]);
     expect(tainted.evaluation().problems[0].helps).not.toContain("plugin");
   });
@@ -185,7 +185,7 @@ describe("the cost", () => {
   it.each([3, 120])("stays at 0.1 requests per 15 s with %i PKI mounts, and so do the series", async (count) => {
     const one = Object.entries(pki("M/", { ends: 20 * DAY, roles: { web: ttl(1), api: ttl(2) } }));
     const mounts = Array.from({ length: count }, (_, index) =>
-      one.map(([path, answer]) => [path.replace("M/", `pki-${index}/`), answer]),
+      one.map(([path, response]) => [path.replace("M/", `pki-${index}/`), response]),
     );
     const vault = watch(Object.fromEntries(mounts.flat()));
     await vault.after(60_000);

@@ -9,7 +9,7 @@ export const DAY = 24 * HOUR;
 export const failure = (reason, message = reason, statusCode = 0) =>
   new FailureError({ reason, message, retryable: false }, { cause: { statusCode } });
 
-/** The answers of a PKI mount by path. Times are from NOW. */
+/** The responses of a PKI mount by path. Times are from NOW. */
 export function pki(mount, { ends = 365 * DAY, began = -365 * DAY, roles = {}, crl = [0, 72 * HOUR], ...more } = {}) {
   const certificate = certificateWithDates("example.org", NOW + began, NOW + ends);
   const issuer = { certificate, ca_chain: [certificate, ...(more.chain ?? [])] };
@@ -26,11 +26,11 @@ export function pki(mount, { ends = 365 * DAY, began = -365 * DAY, roles = {}, c
   };
 }
 
-/** A leader that answers from a table and counts its requests, and a clock that `look` moves. */
+/** A leader that responds from a table and counts its requests, and a clock that each poll advances. */
 export function watch(answers, { tokens = [] } = {}) {
   const vault = { answers, requests: [], at: NOW, foundBefore: {}, value: undefined };
   const mounts = () => Object.keys(vault.answers).flatMap((path) => /^.*\/(?=issuers$)/u.exec(path)?.[0] ?? []);
-  const answer = (path) => {
+  const respond = (path) => {
     vault.requests.push(path);
     const table = Object.fromEntries(mounts().map((mount) => [mount, { type: "pki", accessor: mount }]));
     const usual = { "sys/mounts": table, "sys/auth": {} };
@@ -42,8 +42,8 @@ export function watch(answers, { tokens = [] } = {}) {
   };
   const node = {
     name: "vault-0",
-    read: async (endpoint) => endpoint.answer.parse({ data: answer(endpoint.path) }),
-    stream: async ({ path }) => ({ body: [answer(path)] }),
+    read: async (endpoint) => endpoint.response.parse({ data: respond(endpoint.path) }),
+    stream: async ({ path }) => ({ body: [respond(path)] }),
   };
   /** Gives the problems as `name subject: detail`. */
   const poll = async (afterMs = 0) => {

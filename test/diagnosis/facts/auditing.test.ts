@@ -2,11 +2,11 @@ import { expect, it } from "@jest/globals";
 import type { FactReads } from "../../../src/diagnosis/fact.ts";
 import { auditing, auditSign, readAudited, type Auditing } from "../../../src/diagnosis/facts/audit.ts";
 import { FailureError } from "../../../src/lib/failure.ts";
-import { answerFailure } from "../../../src/vault/answer-failure.ts";
+import { responseFailure } from "../../../src/vault/response-failure.ts";
 import type { VaultNode } from "../../../src/vault/node.ts";
 
 /** Polls a leader whose audited read takes so long, and waits 3 s for it. */
-async function answerAfter(tookMs: number, before?: Omit<Auditing, "leader">, healthMs = 5) {
+async function resultAfter(tookMs: number, before?: Omit<Auditing, "leader">, healthMs = 5) {
   let now = 0;
   const read = async (_: unknown, { timeoutMs }: { timeoutMs: number }) => {
     now += Math.min(tookMs, timeoutMs);
@@ -28,17 +28,17 @@ it.each([
   [999, "answered"],
   [1000, "slow"],
   [5000, "waits"],
-])("calls a read of %d ms %s", async (tookMs, answer) => {
-  expect(await answerAfter(tookMs)).toBe(answer);
+])("calls a read of %d ms %s", async (tookMs, response) => {
+  expect(await resultAfter(tookMs)).toBe(response);
 });
 
 it("does not blame auditing for a delay that an unaudited request has too", async () => {
-  await expect(answerAfter(1200, undefined, 1100)).rejects.toMatchObject({ reason: "timeout" });
+  await expect(resultAfter(1200, undefined, 1100)).rejects.toMatchObject({ reason: "timeout" });
 });
 
 it("goes on calling reads slow until the one that outlasts this poll has ended", async () => {
-  expect(await answerAfter(5000, { answer: "slow" })).toBe("slow");
-  expect(await answerAfter(5000, { answer: "answered" })).toBe("waits");
+  expect(await resultAfter(5000, { answer: "slow" })).toBe("slow");
+  expect(await resultAfter(5000, { answer: "answered" })).toBe("waits");
 });
 
 it.each([
@@ -48,7 +48,7 @@ it.each([
   [503, "overloaded, try again later", undefined],
   [503, "API access to this namespace has been locked by an administrator", undefined],
   [504, "Gateway Timeout", "never"],
-])("takes the answer %d %j for this sign of failing audit devices: %s", (statusCode, message, sign) => {
+])("takes the response %d %j for this sign of failing audit devices: %s", (statusCode, message, sign) => {
   const call = {
     method: "GET",
     path: "auth/token/lookup-self",
@@ -56,5 +56,7 @@ it.each([
     address: "http://a:8200",
   } as const;
 
-  expect(auditSign(answerFailure(call, { statusCode, headers: {}, text: "", body: { errors: [message] } }))).toBe(sign);
+  expect(auditSign(responseFailure(call, { statusCode, headers: {}, text: "", body: { errors: [message] } }))).toBe(
+    sign,
+  );
 });

@@ -5,8 +5,8 @@ import type { HardeningRow } from "../../../src/cli/subcommands/doctor-hardening
 import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
 import { call } from "../../cli/captured-io.ts";
 
-/** The parts of Vault's answers that these tests read. */
-type Answer = {
+/** The parts of Vault's responses that these tests read. */
+type ApiResponse = {
   readonly auth: { readonly client_token: string };
   readonly data: { readonly accessor: string } & Readonly<Record<"sys/rotate" | "other/secret", readonly string[]>>;
 };
@@ -25,10 +25,10 @@ export async function prepareCheck(server: OpenBaoCluster, directory: string) {
     const clusters = [{ name: "prod", ...cluster }];
     await writeFile(configFile, stringify({ listen: "127.0.0.1:0", store, exporter, clusters }));
   };
-  const root = async (method: string, path: string, body?: unknown): Promise<Answer> => {
-    const answer = await server.call(await server.activeNode(), method, path, body);
-    if (answer.statusCode >= 300) throw new Error(`${path}: ${answer.statusCode} ${JSON.stringify(answer.body)}`);
-    return answer.body as Answer;
+  const root = async (method: string, path: string, body?: unknown): Promise<ApiResponse> => {
+    const response = await server.call(await server.activeNode(), method, path, body);
+    if (response.statusCode >= 300) throw new Error(`${path}: ${response.statusCode} ${JSON.stringify(response.body)}`);
+    return response.body as ApiResponse;
   };
   /** An orphan, so that it outlives the root token. */
   const createToken = async (...parts: readonly string[]): Promise<string> => {

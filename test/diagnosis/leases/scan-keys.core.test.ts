@@ -6,10 +6,10 @@ import { FailureError } from "../../../src/lib/failure.ts";
 const LEASE = `h${"0123456789abcdef".repeat(4)}`;
 
 describe("scanKeys", () => {
-  it("counts the leases of Vault's answer and holds its prefixes", async () => {
-    const answer = { ...envelope(["login/", LEASE, "creds/", LEASE]), warnings: ["keys", "data"] };
+  it("counts the leases of Vault's response and holds its prefixes", async () => {
+    const response = { ...envelope(["login/", LEASE, "creds/", LEASE]), warnings: ["keys", "data"] };
 
-    expect(await scan(JSON.stringify(answer))).toEqual({ leases: 2, prefixes: ["login/", "creds/"], prefixCount: 2 });
+    expect(await scan(JSON.stringify(response))).toEqual({ leases: 2, prefixes: ["login/", "creds/"], prefixCount: 2 });
   });
 
   it.each([
@@ -80,7 +80,7 @@ describe("scanKeys", () => {
     });
   });
 
-  it("passes on why an answer broke off", async () => {
+  it("passes on why a response broke off", async () => {
     const broken = (async function* () {
       yield Buffer.from(`{"data":{"keys":["a"`);
       await Promise.reject(new FailureError({ reason: "timeout", retryable: true, message: "too late" }));
@@ -97,7 +97,7 @@ describe("scanKeys beside JSON.parse", () => {
     fc.constant(LEASE),
   );
   const others = fc.dictionary(fc.string(), fc.jsonValue(), { maxKeys: 4 });
-  const answer = fc
+  const response = fc
     .record({
       keys: fc.oneof(fc.array(key), fc.jsonValue()),
       around: others,
@@ -109,18 +109,18 @@ describe("scanKeys beside JSON.parse", () => {
     );
   const size = fc.integer({ min: 1, max: 40 });
 
-  it("finds the same in every answer, wherever it is cut into chunks", async () => {
+  it("finds the same in every response, wherever it is cut into chunks", async () => {
     await fc.assert(
-      fc.asyncProperty(fc.oneof(answer, fc.json()), size, async (text, chunk) => {
+      fc.asyncProperty(fc.oneof(response, fc.json()), size, async (text, chunk) => {
         expect(await outcome(text, chunk)).toEqual(expected(text));
       }),
       { numRuns: 500 },
     );
   });
 
-  it("refuses every answer that was cut off", async () => {
+  it("refuses every response that was cut off", async () => {
     await fc.assert(
-      fc.asyncProperty(answer, size, fc.double({ min: 0, max: 1, noNaN: true }), async (text, chunk, part) => {
+      fc.asyncProperty(response, size, fc.double({ min: 0, max: 1, noNaN: true }), async (text, chunk, part) => {
         const bytes = Buffer.from(text);
         const cut = bytes.subarray(0, Math.floor(part * (bytes.length - 1)));
         expect(await outcome(cut, chunk)).toBe("refused");
@@ -128,19 +128,24 @@ describe("scanKeys beside JSON.parse", () => {
     );
   });
 
-  it("finds the same in damaged answers, or refuses them as JSON.parse does, but for control characters in keys", async () => {
+  it("finds the same in damaged responses, or refuses them as JSON.parse does, but for control characters in keys", async () => {
     const damage = fc.record({
       at: fc.nat(),
       with: fc.constantFrom(...'[]{}",:\\/ax0 é'.split(""), "null", '"keys":['),
     });
     await fc.assert(
-      fc.asyncProperty(answer, fc.array(damage, { minLength: 1, maxLength: 3 }), size, async (text, damages, chunk) => {
-        const damaged = damages.reduce((held, { at, with: put }) => {
-          const place = at % (held.length + 1);
-          return held.slice(0, place) + put + held.slice(place + 1);
-        }, text);
-        expect(await outcome(damaged, chunk)).toEqual(expected(damaged));
-      }),
+      fc.asyncProperty(
+        response,
+        fc.array(damage, { minLength: 1, maxLength: 3 }),
+        size,
+        async (text, damages, chunk) => {
+          const damaged = damages.reduce((held, { at, with: put }) => {
+            const place = at % (held.length + 1);
+            return held.slice(0, place) + put + held.slice(place + 1);
+          }, text);
+          expect(await outcome(damaged, chunk)).toEqual(expected(damaged));
+        },
+      ),
       { numRuns: 1000 },
     );
   });
@@ -170,7 +175,7 @@ async function outcome(text: string | Buffer, size: number): Promise<Outcome> {
   }
 }
 
-/** What one finds who holds all of the answer. */
+/** The expected result, from parsing the whole response at once. */
 function expected(text: string): Outcome {
   const keys = keysOf(text);
   if (!Array.isArray(keys) || keys.some((key) => typeof key !== "string")) return "refused";

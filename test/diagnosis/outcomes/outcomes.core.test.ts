@@ -201,7 +201,7 @@ describe.each(["vault", "openbao"])("by the recorded counters of %s", (product) 
     },
   );
 
-  it("only the name of a PKI mount is asked for, once; without the permission it is guessed", async () => {
+  it("only the name of a PKI mount is requested, once; without the permission it is guessed", async () => {
     const [named, denied] = [createReplay(product), createReplay(product)];
     denied.answers.clear();
 

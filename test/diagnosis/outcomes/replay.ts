@@ -50,10 +50,10 @@ export function createReplay(product: string) {
   const asked: string[] = [];
   const answers = new Map<string, unknown>([["sys/mounts", { data: { "pki-int/": {}, "database/": {} } }]]);
   const state = { at: NOW, ledSince: NOW, memory: undefined as Memory | undefined };
-  const read = async ({ path, answer }) => {
+  const read = async ({ path, response }) => {
     asked.push(path);
     if (!answers.has(path)) throw new FailureError({ reason: "denied", retryable: false, message: path });
-    return await Promise.resolve(answer.parse(answers.get(path)));
+    return await Promise.resolve(response.parse(answers.get(path)));
   };
   const poll = async (): Promise<Evaluation> => {
     const { at, ledSince, memory } = state;

@@ -3,7 +3,7 @@ import type { Auditing } from "../../../src/diagnosis/facts/audit.ts";
 import { auditDeviceBlocks } from "../../../src/diagnosis/problems/audit-device-blocks.ts";
 import { found, NOW } from "../seen.ts";
 
-const answering = (answer: Auditing["answer"]) => ({ facts: { auditing: { leader: "vault-0", answer } } });
+const withAuditResult = (answer: Auditing["answer"]) => ({ facts: { auditing: { leader: "vault-0", answer } } });
 
 it.each([
   { answer: "waits", there: true },
@@ -13,7 +13,7 @@ it.each([
   { answer: "slow", there: false },
   { answer: "refused", there: false },
 ] as const)("is there when an audited read is $answer: $there", ({ answer, there }) => {
-  expect(found(auditDeviceBlocks, answering(answer))).toEqual(there ? [["vault-0"]] : []);
+  expect(found(auditDeviceBlocks, withAuditResult(answer))).toEqual(there ? [["vault-0"]] : []);
 });
 
 it("names the device that stood still when its counters were last reported", () => {
@@ -23,7 +23,7 @@ it("names the device that stood still when its counters were last reported", () 
   ];
   const value = { leader: "vault-0", devices, failures: undefined, lost: undefined };
 
-  expect(found(auditDeviceBlocks, { ...answering("late"), last: { auditDevices: { value, at: NOW } } })).toEqual([
+  expect(found(auditDeviceBlocks, { ...withAuditResult("late"), last: { auditDevices: { value, at: NOW } } })).toEqual([
     ["vault-0", "it is pipe/"],
   ]);
 });

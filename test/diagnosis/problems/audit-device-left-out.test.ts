@@ -8,7 +8,7 @@ const devices = [
 ];
 const auditDevices = { leader: "vault-0", devices, failures: undefined, lost: undefined };
 
-it("names the device to which a leader that answers writes nothing", () => {
+it("names the device to which a leader that responds writes nothing", () => {
   const auditing = { leader: "vault-0", answer: "answered" } as const;
 
   expect(found(auditDeviceLeftOut, { facts: { auditDevices, auditing } })).toEqual([["vault-0", "it is second/"]]);

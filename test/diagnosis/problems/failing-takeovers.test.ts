@@ -42,7 +42,7 @@ it("is not there without a majority, when the index stands still, nor after the 
 });
 
 it.each(["refuses-us", "unreached"] as const)(
-  "is not there while OpenBao's standbys follow a leader that we cannot ask: %s",
+  "is not reported while OpenBao's standbys follow a leader that we cannot query: %s",
   (leader) => {
     let before: Memory | undefined;
     const reported = [100, 120, 140].map((index, turn) => {

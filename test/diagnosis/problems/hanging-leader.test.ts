@@ -9,7 +9,7 @@ const led = (wasReplaced: boolean) => ({
   },
 });
 
-it("is there when the others still hear the heartbeat of a node that answers nothing", () => {
+it("is reported when the others still hear the heartbeat of a node that does not respond at all", () => {
   expect(found(hangingLeader, { nodes: { "vault-0": "silent" } })).toEqual([
     ["vault-0", "its heartbeat is heard by vault-1, vault-2"],
   ]);

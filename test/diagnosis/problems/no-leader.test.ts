@@ -4,7 +4,7 @@ import { found, NOW } from "../seen.ts";
 
 const ALONE = { health: { statusCode: 474, haConnectionHealthy: false } };
 
-it("is there when enough nodes answer and none leads", () => {
+it("is reported when enough nodes respond and none leads", () => {
   expect(found(noLeader, { nodes: { "vault-0": "closed", "vault-1": ALONE, "vault-2": ALONE } })).toEqual([[""]]);
   expect(found(noLeader, { nodes: { "vault-0": "refuses-us" } })).toEqual([]);
 });

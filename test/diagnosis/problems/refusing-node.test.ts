@@ -15,7 +15,7 @@ const refusal = (differs: object) =>
 const reported = (node: NodeSketch): readonly string[] =>
   evaluateSketch({ nodes: { "vault-2": node } }).problems.map(({ name }) => name);
 
-it("gives the reason when a proxy answers in place of a standby", () => {
+it("gives the reason when a proxy responds in place of a standby", () => {
   expect(found(refusingNode, { nodes: { "vault-2": "refuses-us" } })).toEqual([["vault-2", "vault-2 is refuses-us"]]);
   expect(reported("refuses-us")).toEqual(["refusing-node"]);
 });

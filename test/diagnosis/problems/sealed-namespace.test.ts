@@ -57,7 +57,7 @@ describe("sealed-namespace", () => {
     expect(await world.poll()).toMatchObject({ sealed: "admin" });
   });
 
-  it("is unknown until each namespace was asked, then lists one a minute, and all again under a new leader", async () => {
+  it("is unknown until each namespace was queried, then lists one a minute, and all again under a new leader", async () => {
     await using world = await start();
     for (let at = 0; at < 220; at++) world.server.setNamespace(`n${at}`, "unsealed");
     expect(await world.poll()).toMatchObject({ lists: 200, unknown: [expect.any(String)] });
@@ -77,7 +77,7 @@ describe("sealed-namespace", () => {
     expect(await world.poll(60_000)).toMatchObject({ sealed: "team/new" });
   });
 
-  it("says nothing to a token whose policy has no rule for namespaces, and does not keep asking", async () => {
+  it("says nothing to a token whose policy has no rule for namespaces, and does not keep querying", async () => {
     await using world = await start();
     world.server.policy("s.reader", DIAGNOSIS_POLICY.filter(isRequired));
     for (const lists of [1, 0]) expect(await world.poll()).toEqual({ ...QUIET, lists });

@@ -1,12 +1,12 @@
 import { expect, it } from "@jest/globals";
 import { storageWaits as fact } from "../../../src/diagnosis/facts/storage-waits.ts";
 import { toFailure } from "../../../src/lib/failure.ts";
-import { answerFailure } from "../../../src/vault/answer-failure.ts";
+import { responseFailure } from "../../../src/vault/response-failure.ts";
 import { evaluateSketch, NOW, seen, type NodeSketch, type Sketch } from "../seen.ts";
 
 function saying(error: string, statusCode = 500): NodeSketch {
   const call = { method: "GET", path: "sys/leader", nodeName: "node", address: "https://node:8200" } as const;
-  const failure = answerFailure(call, { statusCode, headers: {}, text: "", body: { errors: [error] } });
+  const failure = responseFailure(call, { statusCode, headers: {}, text: "", body: { errors: [error] } });
   const refusal = { ...toFailure(failure), path: call.path, obstacle: undefined, internalError: failure.internalError };
   return { silence: "refuses-us", view: { refusals: [refusal] } };
 }
@@ -34,7 +34,7 @@ it.each([
   );
 });
 
-it("sees a storage hang behind a leader that answers from its cache", () => {
+it("sees a storage hang behind a leader that responds from its cache", () => {
   const nodes = { ...all(WAITING), "vault-0": { seal: { storageType: "consul" } } };
   const storageWaits = { storage: "consul", nodes: ["vault-1", "vault-2"] };
 

@@ -3,7 +3,7 @@ import { evaluateCluster } from "../../../src/diagnosis/evaluate.ts";
 import { unseenLeader } from "../../../src/diagnosis/problems/unseen-leader.ts";
 import { found, NOW, seen } from "../seen.ts";
 
-it("is there when too few nodes answer, and none of them hears a leader", () => {
+it("is reported when too few nodes respond, and none of them hears a leader", () => {
   const alone = { health: { haConnectionHealthy: false }, leader: { leaderAddress: "" } };
 
   expect(found(unseenLeader, { nodes: { "vault-0": "unreached", "vault-1": "unreached", "vault-2": alone } })).toEqual([

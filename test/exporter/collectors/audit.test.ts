@@ -37,7 +37,7 @@ sealwatch_audit_devices_by_type{vault_cluster="prod",device_type="socket"} 1`,
     expect(await samplesOf(cluster, audit)).toBe(`sealwatch_audit_devices{vault_cluster="prod"} 0\n${CHECKED}`);
   });
 
-  it("asks the active node alone, for the list and for one small read", async () => {
+  it("queries the active node alone, for the list and for one small read", async () => {
     const cluster = fakeCluster({ nodes });
 
     await samplesOf(cluster, audit);
@@ -93,9 +93,9 @@ sealwatch_audit_check_duration_seconds{vault_cluster="prod"} 0`,
     const slow: typeof active = {
       ...active,
       read: async (endpoint, options) => {
-        const answer = await active.read(endpoint, options);
+        const response = await active.read(endpoint, options);
         if (endpoint.path === "auth/token/lookup-self") now += tookMs;
-        return answer;
+        return response;
       },
     };
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { ceremonies } from "../../../src/exporter/collectors/ceremonies.ts";
 import { fakeCluster, type FakeClusterOptions, type FakeNode } from "../cluster-fixture.ts";
 import { outcomeOf, samplesOf, scrape } from "../scrape.ts";
-import { recorded } from "../system-answers.ts";
+import { recorded } from "../system-responses.ts";
 
 const cluster = (facts: Pick<FakeNode, "health" | "seal"> = {}, answers: FakeClusterOptions["answers"] = {}) =>
   fakeCluster({
@@ -32,7 +32,7 @@ describe("ceremonies collector", () => {
     expect(linesOf(samples)).toEqual([...idle("root-token", 2), ...idle("rekey", 2)].sort());
   });
 
-  it("asks for recovery keys where there are some", async () => {
+  it("checks the recovery keys' ceremony where there are recovery keys", async () => {
     const samples = await samplesOf(cluster({ seal: AUTO_UNSEAL }), ceremonies);
 
     const all = [...idle("root-token", 2), ...idle("rekey", 2), ...idle("recovery-rekey", 2)];
@@ -94,7 +94,7 @@ sealwatch_ceremony_required{vault_cluster="prod",ceremony="rekey"} 2`,
   });
 
   it.each(["not-found", "refused"] as const)(
-    "asks an old OpenBao by its older path, the newer one being %s",
+    "queries an old OpenBao by its older path, the newer one being %s",
     async (reason) => {
       const old = cluster(
         {},
@@ -112,7 +112,7 @@ sealwatch_ceremony_required{vault_cluster="prod",ceremony="rekey"} 2`,
     },
   );
 
-  it("says what to do when no path answers, and keeps the other ceremony", async () => {
+  it("says what to do when no path responds, and keeps the other ceremony", async () => {
     const between = cluster(
       {},
       { "sys/generate-root-token/attempt": "not-found", "sys/generate-root/attempt": "refused" },

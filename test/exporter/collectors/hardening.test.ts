@@ -32,7 +32,7 @@ function start(change: Partial<Evidence> = {}) {
 }
 
 describe("the collector hardening", () => {
-  it("is off by default, and asks for no right to see tokens", () => {
+  it("is off by default, and requests no right to see tokens", () => {
     expect(DEFAULT_COLLECTORS).not.toContain("hardening");
     expect(createHardeningCollector().policy.filter(({ path }) => path.startsWith("auth/"))).toEqual([]);
   });

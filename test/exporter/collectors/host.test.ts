@@ -15,15 +15,15 @@ function disk(path: string, used: number, fstype = "xfs") {
 const withHostInfo = (data: unknown, nodes = [ACTIVE]) =>
   fakeCluster({ nodes, answers: { "sys/host-info": { data } } });
 
-/** Each node answers with this host name, as OpenBao's standbys do. */
+/** Each node responds with this host name, as OpenBao's standbys do. */
 function withHostnames(nodes: readonly FakeNode[], hostnames: Readonly<Record<string, string>>): FakeCluster {
-  const answerOf = (name: string) => ({ data: { host: { hostname: hostnames[name] }, memory: MEMORY } });
-  const cluster = fakeCluster({ nodes, answers: { "sys/host-info": answerOf(ACTIVE.name) } });
-  const answering = cluster.nodes.map((node) => ({
+  const responseOf = (name: string) => ({ data: { host: { hostname: hostnames[name] }, memory: MEMORY } });
+  const cluster = fakeCluster({ nodes, answers: { "sys/host-info": responseOf(ACTIVE.name) } });
+  const responding = cluster.nodes.map((node) => ({
     ...node,
-    read: async <T>({ answer }: Endpoint<T>) => answer.parse(answerOf(node.name)),
+    read: async <T>({ response }: Endpoint<T>) => response.parse(responseOf(node.name)),
   }));
-  return { ...cluster, nodes: answering };
+  return { ...cluster, nodes: responding };
 }
 
 const labelled = (page: string, label: string) => [
@@ -75,7 +75,7 @@ sealwatch_host_disk_available_bytes{vault_cluster="prod",vault_node="vault-0",mo
 describe("host collector, on standbys", () => {
   const nodesOn = async (cluster: FakeCluster) => labelled((await outcomeOf(cluster, host)).samples, "vault_node");
 
-  it("writes a standby that answers for its own machine", async () => {
+  it("writes a standby that responds for its own machine", async () => {
     const cluster = withHostnames([ACTIVE, STANDBY], { "vault-0": "a", "vault-1": "b" });
 
     expect(await nodesOn(cluster)).toEqual(["vault-0", "vault-1"]);

@@ -44,7 +44,7 @@ sealwatch_kms_key_round_trip_success{vault_cluster="prod",key="unseal"} 1`,
     );
   });
 
-  it("calls it no failure that the first answer has not come yet", async () => {
+  it("calls it no failure that the first response has not come yet", async () => {
     expect(await samplesOf(cluster, createKmsKeyCollector([fakeKeyWatch({})]))).toBe(
       `sealwatch_kms_key_info{vault_cluster="prod",key="unseal",provider="aws"} 1
 sealwatch_kms_key_read_success{vault_cluster="prod",key="unseal"} 0`,

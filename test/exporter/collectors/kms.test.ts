@@ -14,7 +14,7 @@ const cluster = (
 const gone = (milliseconds: number) => ({ metrics: `vault_seal_unreachable_time{cluster="c"} ${milliseconds}\n` });
 
 describe("kms collector", () => {
-  it("asks nothing and writes nothing with a Shamir seal", async () => {
+  it("sends no request and writes nothing with a Shamir seal", async () => {
     const shamir = cluster({ health: VAULT });
 
     expect(await samplesOf(shamir, kms)).toBe("");

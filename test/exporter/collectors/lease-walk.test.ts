@@ -30,7 +30,7 @@ describe("lease-walk collector", () => {
     await collector.background?.stop();
   });
 
-  it("writes what the last walks found, and asks nobody in a scrape", async () => {
+  it("writes what the last walks found, and sends no request in a scrape", async () => {
     const cluster = clusterWith(LEASES);
     const { collector, advance } = world(cluster);
     await advance(MINUTE_MS + 1000);

@@ -56,7 +56,7 @@ sealwatch_leases_irrevocable{vault_cluster="prod"} 0`,
     );
   });
 
-  it("never asks a standby, which may be an old leader that repeats its last number", async () => {
+  it("never queries a standby, which may be an old leader that repeats its last number", async () => {
     const cluster = fakeCluster({ nodes, irrevocable });
 
     await samplesOf(cluster, createLeasesCollector());
@@ -106,7 +106,7 @@ it("a platform with thousands of mounts costs the series of the fifty with the m
 });
 
 describe("the names of mounts", () => {
-  it("are asked for even when there is nothing to name, so that a missing permission shows before there is", async () => {
+  it("are requested even when there is nothing to name, so that a missing permission shows before there is", async () => {
     const cluster = fakeCluster({ nodes, answers: { "sys/auth": "denied" } });
 
     expect((await outcomeOf(cluster, createLeasesCollector())).reason).toBe("denied");
@@ -122,7 +122,7 @@ describe("the names of mounts", () => {
     },
     { name: "again at once for an accessor that is new", later: { kv_7a8b: 1 }, afterMs: 1, reads: 2 },
     { name: "again when they are old", later: { gone_5e6f: 3 }, afterMs: MOUNT_NAMES_MAX_AGE_MS, reads: 2 },
-  ])("are asked for $name", async ({ later, afterMs, reads }) => {
+  ])("are requested $name", async ({ later, afterMs, reads }) => {
     const collector = createLeasesCollector();
     const first = fakeCluster({ nodes, irrevocable: { auth_userpass_1a2b: 2, gone_5e6f: 1 } });
     const second = fakeCluster({ nodes, irrevocable: { auth_userpass_1a2b: 2, ...later } });

@@ -2,12 +2,12 @@ import { describe, expect, it } from "@jest/globals";
 import { license } from "../../../src/exporter/collectors/license.ts";
 import { fakeCluster, type FakeClusterOptions, type FakeNode } from "../cluster-fixture.ts";
 import { outcomeOf, samplesOf } from "../scrape.ts";
-import { recorded } from "../system-answers.ts";
+import { recorded } from "../system-responses.ts";
 
 const ENTERPRISE = { hasVaultOnlyKeys: true, enterprise: true, version: "2.0.4+ent" };
 
-const cluster = (health: FakeNode["health"] = {}, answers: FakeClusterOptions["answers"] = {}) =>
-  fakeCluster({ nodes: [{ name: "vault-0", state: "active", health }], answers });
+const cluster = (health: FakeNode["health"] = {}, responses: FakeClusterOptions["answers"] = {}) =>
+  fakeCluster({ nodes: [{ name: "vault-0", state: "active", health }], answers: responses });
 
 const EXPIRES = `sealwatch_license_expiry_timestamp_seconds{vault_cluster="prod"} 1810598399`;
 const TERMINATES = `sealwatch_license_termination_timestamp_seconds{vault_cluster="prod"} 2126217599`;
@@ -21,7 +21,7 @@ describe("license collector", () => {
   it.each([
     { name: "OpenBao", health: {} },
     { name: "Vault's Community Edition", health: { hasVaultOnlyKeys: true, version: "1.21.2" } },
-  ])("asks nothing of $name, which has none", async ({ health }) => {
+  ])("sends no request to $name, which has none", async ({ health }) => {
     const seen = cluster(health);
 
     expect(await samplesOf(seen, license)).toBe("");
@@ -40,9 +40,9 @@ describe("license collector", () => {
   it("leaves out what an older Vault does not say", async () => {
     const data = { autoloaded: { expiration_time: "2027-05-17T23:59:59Z" } };
     const { license: _license, ...withoutLicense } = recorded("vault-enterprise-health");
-    const answers = { "sys/license/status": { data }, "sys/health": withoutLicense };
+    const responses = { "sys/license/status": { data }, "sys/health": withoutLicense };
 
-    expect(await samplesOf(cluster(ENTERPRISE, answers), license)).toBe(EXPIRES);
+    expect(await samplesOf(cluster(ENTERPRISE, responses), license)).toBe(EXPIRES);
   });
 
   it.each(["denied", "not-found", "refused", "server-error", "invalid-answer"] as const)(

@@ -67,7 +67,7 @@ describe("a node's state", () => {
     }
   });
 
-  it("comes with why it could not be asked: a page of a proxy, a frozen process", async () => {
+  it("comes with why it could not be queried: a page of a proxy, a frozen process", async () => {
     const lines = await linesOf([
       { name: "proxy", state: "garbage" },
       { name: "hung", state: "frozen" },
@@ -292,7 +292,7 @@ describe("the counts of a cluster", () => {
     ).toEqual({ reachable_nodes: 4, unsealed_nodes: 2, active_nodes: 1, versions: 2, leader_views: 1 });
   });
 
-  it("are zero and not absent when no node answers", async () => {
+  it("are zero and not absent when no node responds", async () => {
     expect(await counted({ name: "vault-0", state: "unreachable" })).toEqual({
       reachable_nodes: 0,
       unsealed_nodes: 0,

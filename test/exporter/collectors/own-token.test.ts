@@ -3,7 +3,7 @@ import { ownToken } from "../../../src/exporter/collectors/own-token.ts";
 import { tokenLookupSelf } from "../../../src/vault/endpoints/tokens.ts";
 import { fakeCluster } from "../cluster-fixture.ts";
 import { outcomeOf, samplesOf } from "../scrape.ts";
-import { recorded } from "../system-answers.ts";
+import { recorded } from "../system-responses.ts";
 
 const nodes = [
   { name: "vault-1", state: "standby" as const },
@@ -33,7 +33,7 @@ sealwatch_token_orphan{vault_cluster="prod"} 1`,
   });
 
   it("keeps neither the token nor its accessor nor its policies", () => {
-    const kept = JSON.stringify(tokenLookupSelf.answer.parse(recorded("openbao-lookup-self")));
+    const kept = JSON.stringify(tokenLookupSelf.response.parse(recorded("openbao-lookup-self")));
 
     expect(kept).toBe(
       `{"expiresAtSeconds":1795341777.225,"ttlSeconds":7199,"creationTtlSeconds":7200,"renewable":true,"orphan":false}`,

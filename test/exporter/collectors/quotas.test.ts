@@ -74,7 +74,7 @@ sealwatch_quota_lease_limit{vault_cluster="prod",quota="default"} 300000`);
     expect(family?.samples).toEqual([{ labels: { quota: "global" }, value: 17 }]);
   });
 
-  it("writes no quota at all as a value: Vault answers 404 without words", async () => {
+  it("writes no quota at all as a value: Vault returns 404 without a message", async () => {
     const none = cluster({ answers: { "sys/quotas/rate-limit?list=true": { errors: [] } } });
 
     expect(await samplesOf(none, quotas)).toBe(
@@ -120,7 +120,7 @@ sealwatch_quota_lease_limit{vault_cluster="prod",quota="default"} 300000`);
     expect(family("sealwatch_quota_rate_limit_requests")).toHaveLength(2);
   });
 
-  it("keeps what it read when one quota cannot be, says so, and asks for no more", async () => {
+  it("keeps what it read when one quota cannot be, says so, and requests no more", async () => {
     const seen = cluster({ answers: { ...manyQuotas(5), "sys/quotas/rate-limit/quota-2": "rate-limited" } });
 
     const { samples, reason } = await outcomeOf(seen, quotas);

@@ -165,7 +165,7 @@ sealwatch_raft_peer_awaits_vote{vault_cluster="prod",raft_node_id="id-reader",va
     expect(samples).toContain(`peer_healthy{vault_cluster="prod",raft_node_id="id-vault-2",vault_node="vault-2"} 0`);
   });
 
-  it("counts a voter that answers but that autopilot calls unhealthy as lost", async () => {
+  it("counts a voter that responds but that autopilot calls unhealthy as lost", async () => {
     const cluster = fakeCluster({
       nodes: threeNodes("standby"),
       autopilot: autopilotState([
@@ -306,7 +306,7 @@ sealwatch_raft_peer_awaits_vote{vault_cluster="prod",raft_node_id="id-reader",va
     expect(valuesOf(await samplesOf(cluster, collector))).toMatchObject({ margin });
   });
 
-  it("asks the active node alone with its token", async () => {
+  it("queries the active node alone with its token", async () => {
     const cluster = fakeCluster({ nodes: threeNodes("standby").toReversed() });
 
     await samplesOf(cluster, raft);

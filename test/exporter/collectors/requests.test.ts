@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { createRequestsCollector } from "../../../src/exporter/collectors/requests.ts";
 import { fakeCluster } from "../cluster-fixture.ts";
 import { outcomeOf, samplesOf } from "../scrape.ts";
-import { NATIVE_METRICS } from "../system-answers.ts";
+import { NATIVE_METRICS } from "../system-responses.ts";
 
 const ledBy = (leader: string, metrics: string, name = "prod") =>
   fakeCluster({
@@ -81,7 +81,7 @@ describe("the counter of created tokens", () => {
     expect(await createdAfter(...counts.map((tokens) => ({ tokens })))).toEqual([0, 11, 11, 11, 13]);
   });
 
-  it("does not jump when an older answer arrives late", async () => {
+  it("does not jump when an older response arrives late", async () => {
     const counts = [9000, 9010, 9009];
 
     expect(await createdAfter(...counts.map((approle) => ({ tokens: { approle } })))).toEqual([0, 10, 10]);

@@ -105,11 +105,11 @@ describeWith(["openbao", "openssl"], "walking the leases of a real cluster", () 
 async function makeDeeperLeases(bao: OpenBaoCluster): Promise<void> {
   const active = await bao.activeNode();
   const root = async (method: string, path: string, body?: unknown): Promise<Record<string, unknown>> => {
-    const { statusCode, body: answer } = await bao.call(active, method, path, body);
+    const { statusCode, body: response } = await bao.call(active, method, path, body);
     if (statusCode >= 300) throw new Error(`${method} ${path}: ${statusCode}`);
-    return (answer ?? {}) as Record<string, unknown>;
+    return (response ?? {}) as Record<string, unknown>;
   };
-  const dataOf = (answer: Record<string, unknown>) => answer["data"] as Record<string, string>;
+  const dataOf = (response: Record<string, unknown>) => response["data"] as Record<string, string>;
   await root("PUT", "sys/auth/team/approle", { type: "approle" });
   await root("PUT", "auth/team/approle/role/app", { token_ttl: "2h" });
   const { role_id } = dataOf(await root("GET", "auth/team/approle/role/app/role-id"));

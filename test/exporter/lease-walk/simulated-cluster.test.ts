@@ -70,7 +70,7 @@ describe("a walk over real sockets", () => {
   it.each([
     { name: "a connection that breaks off", fault: "drop-before" as const, reason: "unreachable" },
     { name: "an error of the server", fault: "500" as const, reason: "server-error" },
-  ])("ends at $name, and asks for nothing more", async ({ fault, reason }) => {
+  ])("ends at $name, and requests nothing more", async ({ fault, reason }) => {
     await using world = await start();
     world.server.failNext(`${LOOKUP}auth/userpass/`, fault);
 

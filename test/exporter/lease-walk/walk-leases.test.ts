@@ -38,7 +38,7 @@ describe("walkLeases", () => {
     expect([...walked.mounts.values()].map(({ wholeAt }) => wholeAt)).toEqual([T0, T0, T0, T0]);
   });
 
-  it("asks one node for its total, its mounts and the lists below them, each once", async () => {
+  it("queries one node for its total, its mounts and the lists below them, each once", async () => {
     const cluster = clusterWith(LEASES);
 
     await walk(cluster);
@@ -89,13 +89,13 @@ describe("a walk that may cost only so much", () => {
     },
   );
 
-  it("is complete when the last list that it may ask for is the last that there is", async () => {
+  it("is complete when the last list that it may request is the last that there is", async () => {
     const walked = await walk(clusterWith(LEASES), { limits: { ...LIMITS, maxRequests: 11 } });
 
     expect(walked).toMatchObject({ shortfall: undefined, requests: 11 });
   });
 
-  it("says that it was not complete when one list has more prefixes than it may ask for", async () => {
+  it("says that it was not complete when one list has more prefixes than it may request", async () => {
     const many = Object.fromEntries(Array.from({ length: 50 }, (_, user) => [`database/creds/r${user}/`, 1]));
 
     const walked = await walk(clusterWith(many), { limits: { ...LIMITS, maxRequests: 10 } });
@@ -112,7 +112,7 @@ describe("a walk that may cost only so much", () => {
     expect(walked.mounts.get("auth/userpass/")).toEqual({ leases: 4, wholeAt: T0 });
   });
 
-  it("asks for no more lists a second than it may", async () => {
+  it("requests no more lists a second than it may", async () => {
     const time = createManualTime();
     const cluster = clusterWith(LEASES);
     const counts: number[] = [];
@@ -144,7 +144,7 @@ describe("a walk that may cost only so much", () => {
 });
 
 describe("a walk that meets trouble", () => {
-  it("asks how the node is after every list that is slow, and of fast ones every tenth of a second and at each mount's end", async () => {
+  it("checks the node's health after every list that is slow, and of fast ones every tenth of a second and at each mount's end", async () => {
     for (const { listMs, asked } of [
       { listMs: 100, asked: 11 },
       { listMs: 40, asked: 4 + 2 },
@@ -156,7 +156,7 @@ describe("a walk that meets trouble", () => {
     }
   });
 
-  it("ends when the node answers several times as slowly as before", async () => {
+  it("ends when the node responds several times as slowly as before", async () => {
     const cluster = clusterWith(LEASES);
     const { node, clock } = slowAfter(cluster, 6, [100, 301, 301, 301]);
 
@@ -233,9 +233,9 @@ describe("a walk that meets trouble", () => {
 });
 
 /** A node whose lists take `listMs` and whose `sys/health` takes so long: the first so many times `took[0]`, then one after the other the rest, then `took[0]` again. */
-function slowAfter(cluster: FakeCluster, answers: number, [usual = 0, ...later]: readonly number[], listMs = 100) {
+function slowAfter(cluster: FakeCluster, responses: number, [usual = 0, ...later]: readonly number[], listMs = 100) {
   let now = T0;
-  let asked = 0;
+  let requested = 0;
   const { health, stream } = nodeWith(cluster);
   const node: VaultNode = nodeWith(cluster, {
     stream: async (...call) => {
@@ -243,9 +243,9 @@ function slowAfter(cluster: FakeCluster, answers: number, [usual = 0, ...later]:
       return await stream(...call);
     },
     health: async (options) => {
-      now += later[asked++ - answers] ?? usual;
+      now += later[requested++ - responses] ?? usual;
       return await health(options);
     },
   });
-  return { node, clock: { now: () => now }, healths: () => asked };
+  return { node, clock: { now: () => now }, healths: () => requested };
 }

@@ -9,14 +9,14 @@ export type Leases = Readonly<Record<string, number>>;
 export const MOUNTS = ["database/", "secret/", "auth/token/", "auth/userpass/"];
 
 /** A cluster with one active node and these leases, and mounts that are `MOUNTS`. */
-export function clusterWith(leases: Leases, answers: Readonly<Record<string, unknown>> = {}): FakeCluster {
+export function clusterWith(leases: Leases, responses: Readonly<Record<string, unknown>> = {}): FakeCluster {
   const nodes = [
     { name: "vault-0", state: "active" as const },
     { name: "vault-1", state: "standby" as const },
   ];
   const total = Object.values(leases).reduce((sum, count) => sum + count, 0);
   const metrics = `# TYPE vault_expire_num_leases gauge\nvault_expire_num_leases ${total}\n`;
-  return fakeCluster({ nodes, metrics, answers: { ...tables(), ...EMPTY, ...listsOf(leases), ...answers } });
+  return fakeCluster({ nodes, metrics, answers: { ...tables(), ...EMPTY, ...listsOf(leases), ...responses } });
 }
 
 /** The active node of such a cluster, with its `sys/health` changed. */
@@ -24,7 +24,7 @@ export function nodeWith(cluster: FakeCluster, changes: Partial<VaultNode> = {})
   return { ...cluster.node("vault-0"), ...changes };
 }
 
-/** Every list of leases that was asked for, in order. */
+/** Every list of leases that was requested, in order. */
 export function listed({ calls }: FakeCluster): readonly string[] {
   const lookup = "sys/leases/lookup/";
   return calls.flatMap(({ path }) => (path.startsWith(lookup) ? [path.slice(lookup.length)] : []));

@@ -2,21 +2,21 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 
-/** Writes the answer to `sys/metrics`; it may leave it unfinished. */
-export type AnswerMetrics = (response: ServerResponse, request: IncomingMessage) => void;
+/** Writes the response to `sys/metrics`; it may leave it unfinished. */
+export type MetricsHandler = (response: ServerResponse, request: IncomingMessage) => void;
 
 /** How a fake node behaves: `unanswering` takes connections and says nothing at all. */
 export type NativeServerOptions = {
   readonly state: "active" | "standby" | "sealed" | "unanswering";
-  readonly metrics: AnswerMetrics;
+  readonly metrics: MetricsHandler;
   readonly clusterId?: string;
 };
 
 /** A fake node over a real socket; it counts how often its metrics were read. Disposal ends it. */
 export type NativeServer = AsyncDisposable & { readonly address: string; readonly reads: () => number };
 
-/** Answers with a whole page. */
-export function page(text: string | Buffer): AnswerMetrics {
+/** Responds with a whole page. */
+export function page(text: string | Buffer): MetricsHandler {
   return (response) => {
     response.setHeader("Content-Type", "text/plain; version=0.0.4; charset=utf-8");
     response.end(text);
@@ -34,7 +34,7 @@ export async function startNativeServer(options: NativeServerOptions): Promise<N
       options.metrics(response, request);
       return;
     }
-    const [code, body] = answer(options, pathname);
+    const [code, body] = respond(options, pathname);
     response.writeHead(code, { "Content-Type": "application/json" }).end(JSON.stringify(body));
   }).listen(0, "127.0.0.1");
   await once(server, "listening");
@@ -50,7 +50,7 @@ export async function startNativeServer(options: NativeServerOptions): Promise<N
   };
 }
 
-function answer({ state, clusterId = "id-1" }: NativeServerOptions, path: string): readonly [number, unknown] {
+function respond({ state, clusterId = "id-1" }: NativeServerOptions, path: string): readonly [number, unknown] {
   const sealed = state === "sealed";
   const named = sealed ? {} : { cluster_id: clusterId, cluster_name: "c" };
   switch (path) {

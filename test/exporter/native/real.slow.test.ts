@@ -44,7 +44,7 @@ describeWith(
     const familyOf = ({ native }: ReadPage, name: string): StrictFamily | undefined =>
       readStrictly(native).find((family) => family.name === name);
 
-    /** Scrapes until every node answers and the active one has told its leases: after a step-down both take a moment. */
+    /** Scrapes until every node responds and the active one has reported its leases: after a step-down both take a moment. */
     const untilLeases = async (): Promise<ReadPage> =>
       waitFor("every node's metrics, and the leases of the active node", async () => {
         const page = await readPage([vault], { collectors: [leases] });
@@ -67,7 +67,7 @@ describeWith(
       expect(page.families).not.toContain(`reason="out-of-order"`);
     });
 
-    it("has the active node's series alone when that is asked for", async () => {
+    it("has the active node's series alone when that is requested", async () => {
       const { native } = await readPage([vault], { mode: "active" });
       const active = await bao.activeNode();
 

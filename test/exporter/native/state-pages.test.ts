@@ -1,11 +1,11 @@
 import { expect, it } from "@jest/globals";
 import { nativeCluster } from "./native-cluster.ts";
-import { page, type AnswerMetrics } from "./native-server.ts";
+import { page, type MetricsHandler } from "./native-server.ts";
 import { readPage, samplesIn } from "./read-page.ts";
 import { readStrictly } from "./strict-page.ts";
 
 const own = page('# TYPE vault_core_unsealed gauge\nvault_core_unsealed{cluster="c"} 1\n');
-const refuse: AnswerMetrics = (response) => void response.writeHead(503).end();
+const refuse: MetricsHandler = (response) => void response.writeHead(503).end();
 
 it.each([
   ["all", [], ["active 1 0", "active 2 0", "unsealed 0 1", "unsealed 1 1", "unsealed 2 0"]],

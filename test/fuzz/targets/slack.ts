@@ -91,7 +91,7 @@ listen(
   },
 );
 
-/** Every command, click and form is answered, with a message that Slack takes. Neither that nor the log repeats a secret. */
+/** Every command, click and form gets a response that Slack takes. Neither that nor the log repeats a secret. */
 export const slackTarget: Target<{ readonly kind: Kind; readonly body: unknown }> = {
   make: (dice) => {
     const kind = dice.pick(Object.keys(SCHEMAS) as Kind[]);

@@ -11,7 +11,7 @@ export function wave(value: (step: number) => number | undefined): Chart["series
   );
 }
 
-/** Latency of two nodes, of which one answered nothing for some minutes. */
+/** Latency of two nodes, of which one did not respond for some minutes. */
 export const latency: Chart = {
   title: "Request latency",
   unit: "s",

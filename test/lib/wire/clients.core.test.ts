@@ -17,12 +17,12 @@ import { CLIENTS, errorMessageOf } from "./clients.ts";
 
 const pair = ({ certFile, keyFile }: Certificate) => ({ cert: readFileSync(certFile), key: readFileSync(keyFile) });
 
-/** Ends each connection after one answer, so that every request needs a new one. */
-const answerOnce = json(200, {}, { connection: "close" });
+/** Ends each connection after one response, so that every request needs a new one. */
+const respondOnce = json(200, {}, { connection: "close" });
 
 async function startTlsServer(options: ServerOptions) {
   let tls!: Server;
-  const server = await startRawServer(answerOnce, (listener) => (tls = createServer(options, listener)), "https");
+  const server = await startRawServer(respondOnce, (listener) => (tls = createServer(options, listener)), "https");
   return { ...server, tls };
 }
 
@@ -48,21 +48,21 @@ describeWith(["openssl"], "over TLS", () => {
       await using server = await startTlsServer(pair(old));
       const caFile = file(`${name}.pem`);
       await copyFile(old.caFile, caFile);
-      const ask = CLIENTS[name](server.address, { caFile });
-      await errorMessageOf(ask);
+      const send = CLIENTS[name](server.address, { caFile });
+      await errorMessageOf(send);
       expect(server.received).toHaveLength(1);
 
       await copyFile(renewed.caFile, caFile);
-      await errorMessageOf(ask);
+      await errorMessageOf(send);
       expect(server.received).toHaveLength(1);
 
       server.tls.setSecureContext(pair(renewed));
-      await errorMessageOf(ask);
+      await errorMessageOf(send);
       expect(server.received).toHaveLength(2);
 
       // The next renewal has emptied the file, and not written it yet.
       await writeFile(caFile, "");
-      await errorMessageOf(ask);
+      await errorMessageOf(send);
       expect(server.received).toHaveLength(3);
     },
   );
@@ -122,7 +122,7 @@ describeWith(["openssl"], "over TLS", () => {
 
 describe.each(["S3", "KMS", "Slack"] as const)("the client of %s", (name) => {
   it("goes through the proxy, with its password", async () => {
-    await using server = await startRawServer(answerOnce);
+    await using server = await startRawServer(respondOnce);
     await using proxy = await startTunnelProxy("ops:p@ss");
     await errorMessageOf(CLIENTS[name](server.address, { proxies: { HTTP_PROXY: `http://ops:p%40ss@${proxy.host}` } }));
     expect(proxy.tunnels).toEqual([new URL(server.address).host]);
@@ -130,7 +130,7 @@ describe.each(["S3", "KMS", "Slack"] as const)("the client of %s", (name) => {
   });
 
   it("goes directly to a server in NO_PROXY", async () => {
-    await using server = await startRawServer(answerOnce);
+    await using server = await startRawServer(respondOnce);
     await using proxy = await startTunnelProxy();
     await errorMessageOf(
       CLIENTS[name](server.address, { proxies: { HTTP_PROXY: proxy.host, NO_PROXY: "127.0.0.0/8" } }),
@@ -139,7 +139,7 @@ describe.each(["S3", "KMS", "Slack"] as const)("the client of %s", (name) => {
   });
 
   it("names a proxy that refuses, without its password", async () => {
-    await using server = await startRawServer(answerOnce);
+    await using server = await startRawServer(respondOnce);
     await using proxy = await startTunnelProxy("ops:right");
     const message = await errorMessageOf(
       CLIENTS[name](server.address, { proxies: { HTTP_PROXY: `ops:canary@${proxy.host}` } }),
@@ -149,8 +149,8 @@ describe.each(["S3", "KMS", "Slack"] as const)("the client of %s", (name) => {
   });
 });
 
-it("an issuer on loopback is never asked through a proxy, which could change its keys", async () => {
-  await using server = await startRawServer(answerOnce);
+it("an issuer on loopback is never queried through a proxy, which could change its keys", async () => {
+  await using server = await startRawServer(respondOnce);
   await using proxy = await startTunnelProxy();
   await errorMessageOf(CLIENTS.issuer(server.address, { proxies: { HTTP_PROXY: proxy.host } }));
   expect([proxy.tunnels.length, server.received.length]).toEqual([0, 1]);

@@ -13,7 +13,7 @@ import { Config } from "../../../src/config/schema.ts";
 import { createCertificateAuthority } from "../../../src/demo/openbao/certificates.ts";
 import { silentLogger } from "../../../src/lib/logger.ts";
 import { createServiceClient } from "../../../src/lib/wire/service-client.ts";
-import { openIssuer, readJson } from "../../../src/people/identity/ask-service.ts";
+import { openIssuer, readJson } from "../../../src/people/identity/identity-service.ts";
 import { readOnCall } from "../../../src/people/identity/schedules.ts";
 import { createHttpProbes } from "../../../src/web/server/probes.ts";
 import { fakeDisk } from "../../config/fake-disk.ts";
@@ -32,10 +32,10 @@ const callOf = (url: string, keys: object) => {
   return fillHttp({ call, values: {} }, "call", call.http);
 };
 
-type Ask = (url: string, keys: object, env: Record<string, string>) => Promise<unknown>;
+type SendRequest = (url: string, keys: object, env: Record<string, string>) => Promise<unknown>;
 
 /** Each goes from the configuration's keys to one request. */
-const WITH_LOGIN: Record<string, Ask> = {
+const WITH_LOGIN: Record<string, SendRequest> = {
   prometheus: async (url, keys, env) =>
     await openPrometheus(parse({ prometheus: { url, ...keys } }).prometheus, { env }, silentLogger).query("up", {
       signal,
@@ -51,7 +51,7 @@ const WITH_LOGIN: Record<string, Ask> = {
   "calls[]": async (url, keys, env) => await createHttpCalls({ env }).read(callOf(url, keys), { signal }),
 };
 
-const ALL: Record<string, Ask> = {
+const ALL: Record<string, SendRequest> = {
   ...WITH_LOGIN,
   "access.oidc": async (issuer, keys, env) => {
     const service = openIssuer(parse({ access: { oidc: { issuer, audience: "a", ...keys } } }).access.oidc, env);
@@ -66,7 +66,7 @@ const ALL: Record<string, Ask> = {
   },
 };
 
-describe.each(Object.entries(WITH_LOGIN))("%s", (_section, ask) => {
+describe.each(Object.entries(WITH_LOGIN))("%s", (_section, send) => {
   it.each([
     { keys: { token: { env: "CANARY" } }, sent: { authorization: `Bearer ${CANARY}` } },
     {
@@ -83,7 +83,7 @@ describe.each(Object.entries(WITH_LOGIN))("%s", (_section, ask) => {
         .writeHead(400)
         .end(`${JSON.stringify(headers)} ${"x-api-key" in headers ? encodeURIComponent(CANARY) : ""}`);
     });
-    const message = await errorMessageOf(async () => await ask(server.address, keys, { CANARY }));
+    const message = await errorMessageOf(async () => await send(server.address, keys, { CANARY }));
     expect(server.received).toMatchObject([{ headers: sent }]);
     expect(message).not.toMatch(new RegExp(`canary|${btoa(`sw:${CANARY}`)}`, "u"));
   });
@@ -91,9 +91,9 @@ describe.each(Object.entries(WITH_LOGIN))("%s", (_section, ask) => {
   it("uses the environment's proxy only if it is configured to", async () => {
     await using server = await startRawServer(json(200, {}));
     await using proxy = await startTunnelProxy();
-    await errorMessageOf(async () => await ask(server.address, {}, { HTTP_PROXY: proxy.host }));
+    await errorMessageOf(async () => await send(server.address, {}, { HTTP_PROXY: proxy.host }));
     expect(proxy.tunnels).toHaveLength(0);
-    await errorMessageOf(async () => await ask(server.address, { proxy: "environment" }, { HTTP_PROXY: proxy.host }));
+    await errorMessageOf(async () => await send(server.address, { proxy: "environment" }, { HTTP_PROXY: proxy.host }));
     expect([proxy.tunnels.length, server.received.length]).toEqual([1, 2]);
   });
 });
@@ -105,12 +105,12 @@ describeWith(["openssl"], "every outside service", () => {
     const [its, ours] = [await issue("server"), await issue("sealwatch")];
     const tls = { ca: readFileSync(caFile), cert: readFileSync(its.certFile), key: readFileSync(its.keyFile) };
     const create = (listener) => createServer({ ...tls, requestCert: true }, listener);
-    for (const [section, ask] of Object.entries(ALL)) {
+    for (const [section, send] of Object.entries(ALL)) {
       await using server = await startRawServer(json(200, {}), create, "https");
       await using proxy = await startTunnelProxy("ops:right");
       const message = async (keys: object, password = "right") =>
         await errorMessageOf(
-          async () => await ask(server.address, keys, { PROXY: `http://ops:${password}@${proxy.host}` }),
+          async () => await send(server.address, keys, { PROXY: `http://ops:${password}@${proxy.host}` }),
         );
       const whole = { caFile, certFile: ours.certFile, keyFile: ours.keyFile, proxy: { env: "PROXY" } };
 

@@ -297,7 +297,7 @@ describe("a bad ID token", () => {
     );
   });
 
-  it("that brings its own key, or says where to find it, is refused, and nobody is asked there", async () => {
+  it("that brings its own key, or says where to find it, is refused, and no request goes there", async () => {
     await using issuer = await startIssuer();
     await using attacker = await startIssuer();
     const key = await makeKey("first");
@@ -350,7 +350,7 @@ describe("the issuer's keys", () => {
     await expect(check(old)).rejects.toThrow("it is signed with a key that the issuer does not publish");
   });
 
-  it("are not asked for more than twice a minute, whatever keys tokens name", async () => {
+  it("are not fetched more than twice a minute, whatever keys tokens name", async () => {
     await using issuer = await startIssuer();
     let now = NOW;
     const check = verifierOf(issuer, { now: () => now });
@@ -456,7 +456,7 @@ describe("the issuer's keys", () => {
       reason: "server-error",
       says: "server error (500); read its log",
     },
-  ])("are not there when the issuer answers with $name", async ({ path, listener, reason, says }) => {
+  ])("are not there when the issuer responds with $name", async ({ path, listener, reason, says }) => {
     await using issuer = await startIssuer();
     issuer.answer(path, listener);
     const failing = verify(issuer, {}, { timeoutMs: reason === "timeout" ? 200 : 10_000 });
@@ -484,7 +484,7 @@ describe("the issuer's keys", () => {
     expect(issuer.asked).not.toContain(KEYS_PATH);
   });
 
-  it("are not asked for where anybody on the way could answer", async () => {
+  it("are not fetched over a connection that could be intercepted", async () => {
     await using issuer = await startIssuer();
     const failing = verify(issuer, {}, { issuer: "http://issuer.example" });
     await expect(failing).rejects.toMatchObject({ reason: "refused" });
@@ -513,7 +513,7 @@ describeWith(["openssl"], "an issuer with TLS", () => {
     await expect(stranger).rejects.toThrow("set access.oidc.caFile");
   });
 
-  it("is not asked while the file of its certificate authority cannot be read", async () => {
+  it("is not contacted while the file of its certificate authority cannot be read", async () => {
     await using directory = await temporaryDirectory();
     const { issuer } = await startTls(directory.path);
     await using _issuer = issuer;

@@ -5,17 +5,17 @@ import { createFreshReads } from "../../../src/people/identity/slack-cache.ts";
 const T0 = Date.UTC(2026, 10, 22, 12);
 const broken = new FailureError({ reason: "unreachable", retryable: true, message: "no connection" });
 
-/** A source that answers with how often it was asked, or fails while `fails` is set. */
+/** A source that returns how often it was read, or fails while `fails` is set. */
 function open() {
   let now = T0;
   let shift = 0;
-  const asked: string[] = [];
+  const requests: string[] = [];
   const failures: string[] = [];
   const source = { fails: false, takesMs: 0 };
   const read = createFreshReads({
     read: async (key) => {
-      asked.push(key);
-      const count = asked.length;
+      requests.push(key);
+      const count = requests.length;
       await Promise.resolve();
       now += source.takesMs;
       if (source.fails) throw broken;
@@ -30,21 +30,21 @@ function open() {
   });
   const pass = (milliseconds: number): void => void (now += milliseconds);
   const setClock = (by: number): void => void (shift += by);
-  return { read, asked, failures, source, pass, setClock };
+  return { read, asked: requests, failures, source, pass, setClock };
 }
 
 const known = (value: number): object => ({ ok: true, value });
 const unavailable = (since: number): object => ({ ok: false, since, failure: { reason: "unreachable" } });
 
 describe("createFreshReads", () => {
-  it("asks once for half a minute, and then again", async () => {
-    const { read, asked, pass } = open();
+  it("reads once for half a minute, and then again", async () => {
+    const { read, asked: requests, pass } = open();
     expect(await read("a")).toEqual(known(1));
     pass(30_000);
     expect(await read("a")).toEqual(known(1));
     pass(1);
     expect(await read("a")).toEqual(known(2));
-    expect(asked).toHaveLength(2);
+    expect(requests).toHaveLength(2);
   });
 
   it("keeps keys apart", async () => {
@@ -54,14 +54,14 @@ describe("createFreshReads", () => {
     expect(await read("a")).toEqual(known(1));
   });
 
-  it("asks once for a hundred who come at once", async () => {
-    const { read, asked } = open();
-    const answers = await Promise.all(Array.from({ length: 100 }, async () => await read("a")));
-    expect(answers).toEqual(Array.from({ length: 100 }, () => known(1)));
-    expect(asked).toHaveLength(1);
+  it("reads once for a hundred concurrent callers", async () => {
+    const { read, asked: requests } = open();
+    const results = await Promise.all(Array.from({ length: 100 }, async () => await read("a")));
+    expect(results).toEqual(Array.from({ length: 100 }, () => known(1)));
+    expect(requests).toHaveLength(1);
   });
 
-  it("gives the last answer for a minute while asking fails, and not a millisecond longer", async () => {
+  it("returns the last value for a minute while reading fails, and not a millisecond longer", async () => {
     const { read, source, pass } = open();
     await read("a");
     source.fails = true;
@@ -71,13 +71,13 @@ describe("createFreshReads", () => {
     expect(await read("a")).toMatchObject(unavailable(T0 + 60_000));
   });
 
-  it("has no answer when there never was one", async () => {
+  it("has no value when there never was one", async () => {
     const { read, source } = open();
     source.fails = true;
     expect(await read("a")).toMatchObject(unavailable(T0));
   });
 
-  it("says since when asking fails, and tells of it once", async () => {
+  it("says since when reading fails, and reports it once", async () => {
     const { read, source, pass, failures } = open();
     source.fails = true;
     await read("a");
@@ -94,22 +94,22 @@ describe("createFreshReads", () => {
   });
 
   it("leaves a source that fails alone for five seconds", async () => {
-    const { read, source, pass, asked } = open();
+    const { read, source, pass, asked: requests } = open();
     source.fails = true;
     for (let click = 0; click < 50; click++) await read("a");
-    expect(asked).toHaveLength(1);
+    expect(requests).toHaveLength(1);
     pass(5001);
     await read("a");
-    expect(asked).toHaveLength(2);
+    expect(requests).toHaveLength(2);
   });
 
-  it("counts an answer's age from the question, so that a slow one is old when it comes", async () => {
+  it("counts a value's age from the request, so that a slow one is already old on arrival", async () => {
     const { read, source } = open();
     source.takesMs = 60_001;
     expect(await read("a")).toMatchObject({ ok: false, failure: { reason: "timeout" } });
   });
 
-  it("asks again after the clock was set back, for nobody knows then how old the answer is", async () => {
+  it("reads again after the clock was set back, because the value's age is then unknown", async () => {
     const { read, source, setClock } = open();
     await read("a");
     setClock(-1);
@@ -137,17 +137,17 @@ describe("createFreshReads", () => {
     expect(await read("a")).toMatchObject({ ok: false });
   });
 
-  it("holds a bounded number of keys, and loses the one that was asked for longest ago", async () => {
-    const { read, asked } = open();
+  it("holds a bounded number of keys, and evicts the least recently requested", async () => {
+    const { read, asked: requests } = open();
     await read("kept");
     await read("lost");
     for (let key = 0; key < 998; key++) await read(`other ${key}`);
     await read("kept");
     await read("one more");
-    asked.length = 0;
+    requests.length = 0;
     await read("kept");
-    expect(asked).toEqual([]);
+    expect(requests).toEqual([]);
     await read("lost");
-    expect(asked).toEqual(["lost"]);
+    expect(requests).toEqual(["lost"]);
   });
 });

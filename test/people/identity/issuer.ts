@@ -31,7 +31,7 @@ export type Issuer = AsyncDisposable & {
   readonly key: IssuerKey;
   /** What it publishes; tests change it. */
   readonly published: { keys: unknown[]; discovery: Record<string, unknown> };
-  /** Paths that were asked for, in order. */
+  /** Paths that were requested, in order. */
   readonly asked: readonly string[];
   /** Takes the place of the answer to a path. */
   readonly answer: (path: string, listener: RequestListener) => void;

@@ -43,10 +43,10 @@ export function openPeopleWorld(access: unknown, { hasSlack = true, keepsUnreadG
   const { logger, entries } = recordingLogger();
   const steady = { now: () => now };
   const clock = { now: () => now + shift };
-  const call = async <T>(what: string, answer: () => T): Promise<T> => {
+  const call = async <T>(what: string, respond: () => T): Promise<T> => {
     slack.asked.push(what);
     await Promise.resolve();
-    const value = slack.down ? undefined : answer();
+    const value = slack.down ? undefined : respond();
     now += slack.takesMs;
     if (value === undefined)
       throw new FailureError({ reason: "unreachable", retryable: true, message: `cannot read ${what}` });

@@ -106,7 +106,7 @@ describe("people over Slack", () => {
     ]);
   });
 
-  it("are asked for in few calls: many clicks in half a minute take four", async () => {
+  it("are fetched in few calls: many clicks in half a minute take four", async () => {
     await using world = await open();
     await Promise.all(Array.from({ length: 50 }, async () => await world.people.bySlack("U0DAVE")));
     for (let click = 0; click < 50; click++) await world.people.bySlack("U0DAVE");

@@ -61,7 +61,7 @@ describe("createPeople with a list", () => {
     expect((await world.people.bySlack("U0BOB")).role).toBeUndefined();
   });
 
-  it("asks Slack for nothing, and works without any Slack", async () => {
+  it("sends no request to Slack, and works without any Slack", async () => {
     const world = openPeopleWorld(listed);
     expect((await world.people.byTerminal("alice-laptop")).role).toBe("responder");
     expect((await world.people.bySlack("U0ALICE")).role).toBe("responder");
@@ -201,7 +201,7 @@ describe("createPeople with Slack user groups", () => {
     expect(await world.people.bySlack("U0ALICE")).toMatchObject({ id: "alice", name: "alice" });
   });
 
-  it("gives it back when Slack answers again", async () => {
+  it("gives it back when Slack responds again", async () => {
     const world = openPeopleWorld({ groups: [dba] });
     inDba(world, "U0BOB");
     world.slack.down = true;

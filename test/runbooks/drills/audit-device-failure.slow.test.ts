@@ -52,7 +52,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "audit-device-failure on a real 
     });
   });
 
-  it("with a reader that is gone for good: the last resort kills the leader, and another node answers", async () => {
+  it("with a reader that is gone for good: the last resort kills the leader, and another node responds", async () => {
     await using world = await startDrill({ product, nodes: 3, multiplier: 3 });
     const { cluster } = world;
     const active = await cluster.activeNode();
@@ -83,7 +83,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "audit-device-failure on a real 
     expect(await cluster.call(next, "GET", "auth/token/lookup-self")).toMatchObject({ statusCode: 200 });
   });
 
-  it("with the disk of all devices full: every read is answered with 500; it fills once more in the middle, and the count of failures tells", async () => {
+  it("with the disk of all devices full: every read returns 500; it fills once more in the middle, and the failure count shows it", async () => {
     await using world = await startDrill({ product, nodes: 3 });
     const { cluster } = world;
     const active = await cluster.activeNode();

@@ -65,14 +65,14 @@ export async function blockAudit(
 async function hangs(cluster: OpenBaoCluster, node: OpenBaoNode): Promise<boolean> {
   const { promise, resolve } = Promise.withResolvers<boolean>();
   const timer = setTimeout(() => resolve(true), HANGS_MS);
-  const asked = cluster.call(node, "GET", "auth/token/lookup-self").then(
+  const pending = cluster.call(node, "GET", "auth/token/lookup-self").then(
     () => resolve(false),
     () => resolve(false),
   );
   const hung = await promise;
   clearTimeout(timer);
-  // It is answered once the pipe is read again; nobody waits for it here.
-  void asked;
+  // It completes once the pipe is read again; nobody waits for it here.
+  void pending;
   return hung;
 }
 

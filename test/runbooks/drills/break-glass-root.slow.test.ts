@@ -135,8 +135,8 @@ describe("break-glass-root", () => {
       });
 
       expectUnverified(carried.ended);
-      const asked = await world.cluster.call(leader, "GET", "sys/generate-root/attempt", undefined, "");
-      expect(asked.statusCode).toBe(403);
+      const attemptResponse = await world.cluster.call(leader, "GET", "sys/generate-root/attempt", undefined, "");
+      expect(attemptResponse.statusCode).toBe(403);
       await people.expectRevoked();
     });
   });
@@ -197,8 +197,14 @@ async function gather(drill: DrillWorld, { hasLogin, otp = false, wrongShare = f
     accessor: async (moment) => await answeredBy("alice", seen.accessor)(moment),
     work: async (moment) => {
       const body = { policy: `path "*" { capabilities = ["read"] }` };
-      const answer = await cluster.call(await cluster.activeNode(), "PUT", "sys/policies/acl/admin", body, seen.token);
-      expect(answer.statusCode).toBe(204);
+      const response = await cluster.call(
+        await cluster.activeNode(),
+        "PUT",
+        "sys/policies/acl/admin",
+        body,
+        seen.token,
+      );
+      expect(response.statusCode).toBe(204);
       await doneBy("alice")(moment);
     },
     revoke: async (moment) => {
@@ -219,8 +225,8 @@ async function gather(drill: DrillWorld, { hasLogin, otp = false, wrongShare = f
     run,
     world: { ...drill, secrets: () => [...drill.secrets(), ...canaries()] },
     expectRevoked: async (): Promise<void> => {
-      const answer = await cluster.call(await cluster.activeNode(), "GET", "sys/mounts", undefined, seen.token);
-      expect(answer.statusCode).toBe(403);
+      const response = await cluster.call(await cluster.activeNode(), "GET", "sys/mounts", undefined, seen.token);
+      expect(response.statusCode).toBe(403);
     },
   };
 }

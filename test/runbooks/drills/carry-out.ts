@@ -31,8 +31,8 @@ export async function playOut(world: DrillWorld, runId: string, script: Script):
   const done = new Set<string>();
   for (;;) {
     const loaded = await seeRun(world, runId, "asks for something", ({ run }) => {
-      const asked = questionOf(run);
-      return asked !== undefined && !done.has(asked);
+      const question = questionOf(run);
+      return question !== undefined && !done.has(question);
     });
     const { run } = loaded;
     if (run.status === "finished") {

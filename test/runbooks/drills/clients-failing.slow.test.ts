@@ -49,7 +49,7 @@ describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "clients-failing o
     world = { ...started, secrets: () => [...started.secrets(), "the-password-of-vault", shop.client_token] };
     node = await world.cluster.activeNode();
     clients = stack.use(await startClients(world.cluster));
-    // Vault logs the database's answer only when it fails to revoke a lease.
+    // Vault logs the database's response only when it fails to revoke a lease.
     await write(world.cluster, "database/roles/app", { default_ttl: "60s" });
     await write(world.cluster, "sys/policies/acl/shop", { policy: 'path "secret/*" { capabilities = ["read"] }' });
     shop = await logIn();

@@ -285,8 +285,8 @@ async function readToken(cluster: OpenBaoCluster, node: OpenBaoNode): Promise<nu
 
 async function expectWell(cluster: OpenBaoCluster, node: OpenBaoNode, disk: SmallDisk): Promise<void> {
   expect(await usedPercent(disk)).toBeLessThan(85);
-  const appliedBy = async (asked: OpenBaoNode): Promise<number> =>
-    ((await cluster.call(asked, "GET", "sys/leader")).body as { raft_applied_index: number }).raft_applied_index;
+  const appliedBy = async (target: OpenBaoNode): Promise<number> =>
+    ((await cluster.call(target, "GET", "sys/leader")).body as { raft_applied_index: number }).raft_applied_index;
   await write(cluster, "cubbyhole/after", LARGE);
   const index = await appliedBy(await cluster.activeNode());
   await waitFor(`entry ${index} on ${node.name}`, async () => (await appliedBy(node)) >= index || undefined);

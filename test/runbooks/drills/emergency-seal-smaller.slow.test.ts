@@ -127,14 +127,14 @@ describeOnBoth(["vault", "openbao", "openssl"], "emergency-seal, where less or m
       const { token } = await logIn();
       await using intruder = await startIntruder(cluster, token);
       await intruder.getsFrom();
-      const asked = {
+      const questions = {
         measure: answeredBy("alice", "one auth method"),
         method: answeredBy("alice", "userpass"),
         enough: answeredBy("alice", "it is over"),
       };
 
       const blocked = await carryOut(world, COMMAND, {
-        ...asked,
+        ...questions,
         how: answeredBy("alice", "block"),
         block: approvedBy("erin"),
       });
@@ -146,7 +146,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "emergency-seal, where less or m
 
       const active = await cluster.activeNode();
       const disabled = await carryOut(world, COMMAND, {
-        ...asked,
+        ...questions,
         how: answeredBy("alice", "disable"),
         disable: async () => void (await cluster.call(active, "DELETE", "sys/auth/userpass")),
       });

@@ -7,7 +7,7 @@ import { sealUnderAttack } from "./seal-under-attack.ts";
 jest.setTimeout(300_000);
 
 describeOnBoth(["vault", "openbao", "openssl"], "emergency-seal on a real cluster", (product) => {
-  it("leaves a leaked token without an answer on each of five nodes", async () => {
+  it("locks a leaked token out of each of five nodes", async () => {
     await using world = await startDrill({ product, nodes: 5, seal: { type: "shamir", shares: 5, threshold: 3 } });
 
     await sealUnderAttack(world, { name: "five-shamir", words: "5 nodes, Shamir 3 of 5", itself: false });

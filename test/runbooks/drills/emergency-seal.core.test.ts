@@ -6,7 +6,7 @@ import { sealUnderAttack } from "./seal-under-attack.ts";
 jest.setTimeout(300_000);
 
 describeOnBoth(["vault", "openbao", "openssl"], "emergency-seal on a real cluster", (product) => {
-  it("leaves a leaked token without an answer on each of three nodes", async () => {
+  it("locks a leaked token out of each of three nodes", async () => {
     await using world = await startDrill({ product, nodes: 3 });
 
     await sealUnderAttack(world, { name: "three-shamir", words: "3 nodes, Shamir 2 of 3", itself: false });

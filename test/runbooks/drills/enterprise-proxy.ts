@@ -1,7 +1,7 @@
 /*
- * Vault Enterprise cannot be had for tests. This proxy stands before a real community server, and answers for disaster
- * recovery as HashiCorp documents it. So a drill shows what a run makes of such answers, and that Vault's own program
- * takes the printed commands. It does not show that Vault Enterprise answers so.
+ * Vault Enterprise is not available for tests. This proxy sits in front of a real community server, and handles
+ * disaster recovery requests as HashiCorp documents them. So a drill shows what a run makes of such responses, and that
+ * Vault's own binary accepts the printed commands. It does not show that Vault Enterprise responds this way.
  */
 import { once } from "node:events";
 import { createServer, type IncomingMessage } from "node:http";
@@ -18,8 +18,8 @@ export type EnterpriseProxy = AsyncDisposable & {
   readonly accepted: string[];
 };
 
-type Answer = { readonly status: number; readonly body: string | Buffer };
-type Asked = { readonly path: string; readonly body: string; readonly request: IncomingMessage };
+type ProxyResponse = { readonly status: number; readonly body: string | Buffer };
+type ProxyRequest = { readonly path: string; readonly body: string; readonly request: IncomingMessage };
 
 export const ACTIVATION = "canary-activation-0001";
 
@@ -31,7 +31,9 @@ const ON_SECONDARY = new Set(["sys/health", "sys/seal-status", "sys/leader", "sy
 export async function startEnterpriseProxy(role: ReplicationRole): Promise<EnterpriseProxy> {
   const server = createServer((request, response) => {
     text(request)
-      .then(async (body) => await answer(proxy, { path: (request.url ?? "").slice("/v1/".length), body, request }))
+      .then(
+        async (body) => await handleRequest(proxy, { path: (request.url ?? "").slice("/v1/".length), body, request }),
+      )
       .then(({ status, body }) => response.writeHead(status, { "content-type": "application/json" }).end(body))
       .catch(() => response.destroy());
   });
@@ -49,25 +51,25 @@ export async function startEnterpriseProxy(role: ReplicationRole): Promise<Enter
   return proxy;
 }
 
-async function answer(proxy: EnterpriseProxy, asked: Asked): Promise<Answer> {
-  const [path = ""] = asked.path.split("?");
+async function handleRequest(proxy: EnterpriseProxy, incoming: ProxyRequest): Promise<ProxyResponse> {
+  const [path = ""] = incoming.path.split("?");
   const dr = replicationOf(proxy.role);
   const isSecondary = dr["mode"] === "secondary";
   if (path === "sys/replication/status") return json(200, { data: { dr, performance: replicationOf("disabled") } });
   if (path === `${DR}status`) return json(200, { data: dr });
   if (isSecondary && path.startsWith(CEREMONY))
-    return await pass(proxy, { ...asked, path: path.replace(CEREMONY, "sys/generate-root") });
-  if (path.startsWith(`${DR}${String(dr["mode"])}/`)) return await change(proxy, asked);
+    return await pass(proxy, { ...incoming, path: path.replace(CEREMONY, "sys/generate-root") });
+  if (path.startsWith(`${DR}${String(dr["mode"])}/`)) return await change(proxy, incoming);
   if (isSecondary && !ON_SECONDARY.has(path))
     return json(400, { errors: ["path disabled in replication DR secondary mode"] });
-  const passed = await pass(proxy, asked);
+  const passed = await pass(proxy, incoming);
   if (path !== "sys/health") return passed;
   const health = { ...(JSON.parse(String(passed.body)) as object), enterprise: true, replication_dr_mode: dr["mode"] };
   return json(isSecondary ? 472 : passed.status, health);
 }
 
 /** A secondary wants its operation token in the body, and a primary a token in the header. The real server validates both. */
-async function change(proxy: EnterpriseProxy, { path, body, request }: Asked): Promise<Answer> {
+async function change(proxy: EnterpriseProxy, { path, body, request }: ProxyRequest): Promise<ProxyResponse> {
   const name = path.slice(DR.length);
   const given = (JSON.parse(body || "{}") ?? {}) as { readonly dr_operation_token?: string; readonly token?: string };
   const token = name.startsWith("secondary/") ? given.dr_operation_token : request.headers["x-vault-token"];
@@ -86,7 +88,7 @@ async function change(proxy: EnterpriseProxy, { path, body, request }: Asked): P
   return name === "primary/secondary-token" ? json(200, { wrap_info: { token: ACTIVATION } }) : json(200, {});
 }
 
-async function pass({ vault }: EnterpriseProxy, { path, body, request }: Asked): Promise<Answer> {
+async function pass({ vault }: EnterpriseProxy, { path, body, request }: ProxyRequest): Promise<ProxyResponse> {
   const { method = "GET", headers } = request;
   const response = await fetch(`${vault}/v1/${path}`, {
     method,
@@ -96,6 +98,6 @@ async function pass({ vault }: EnterpriseProxy, { path, body, request }: Asked):
   return { status: response.status, body: Buffer.from(await response.arrayBuffer()) };
 }
 
-function json(status: number, body: object): Answer {
+function json(status: number, body: object): ProxyResponse {
   return { status, body: JSON.stringify(body) };
 }

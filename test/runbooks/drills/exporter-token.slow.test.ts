@@ -168,14 +168,14 @@ describeOnBoth(["vault", "openbao", "openssl"], "exporter-token on a real cluste
       await write(world.cluster, "sys/leases/revoke-prefix/auth/approle/login");
       const login = { role_id: roleId, secret_id: "wrong" };
       await waitFor("the lock", async () => {
-        const answer = await world.cluster.call(
+        const response = await world.cluster.call(
           await world.cluster.activeNode(),
           "PUT",
           "auth/approle/login",
           login,
           "",
         );
-        return answer.statusCode === 403 || undefined;
+        return response.statusCode === 403 || undefined;
       });
       const carried = await carryOut(world, COMMAND, {
         login: async (moment) =>

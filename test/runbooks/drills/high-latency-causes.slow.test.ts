@@ -7,7 +7,7 @@ import { slowDownDisk } from "../../support/slow-disk.ts";
 import { answeredBy, approvedBy, carryOut, skippedBy } from "./carry-out.ts";
 import { startDrill } from "./drill-world.ts";
 import { endDrill } from "./record.ts";
-import { answersInTime, leasesOf, saidBy, startWriter, stepsOf, writeMs } from "./slowness.ts";
+import { respondsInTime, leasesOf, saidBy, startWriter, stepsOf, writeMs } from "./slowness.ts";
 
 jest.setTimeout(240_000);
 
@@ -36,7 +36,7 @@ describeOnBoth(
       });
       await waitFor("an answer", async () => (client.statuses().includes(200) ? true : undefined));
       collector.stall();
-      await waitFor("the hang", async () => ((await answersInTime(active, token)) ? undefined : true));
+      await waitFor("the hang", async () => ((await respondsInTime(active, token)) ? undefined : true));
 
       const carried = await carryOut(world, COMMAND, {});
 
@@ -49,9 +49,9 @@ describeOnBoth(
       expect(said).toContain("Start the runbook audit-device-failure.");
       const { status } = await fetch(`${active.address}/v1/sys/health`);
       expect(status).toBe(200);
-      expect(await answersInTime(active, token)).toBe(false);
+      expect(await respondsInTime(active, token)).toBe(false);
       collector.goOn();
-      await waitFor("an answer", async () => ((await answersInTime(active, token)) ? true : undefined));
+      await waitFor("an answer", async () => ((await respondsInTime(active, token)) ? true : undefined));
       await endDrill(world, carried, {
         name: "high-latency-blocked-audit",
         fault: "what takes the audit entries over a socket stops reading",

@@ -14,7 +14,7 @@ jest.setTimeout(240_000);
 const QUOTA = "sys/quotas/rate-limit/high-latency";
 /** A secret that the server has more to do with than the client. */
 const LARGE = 200_000;
-/** Enough to keep every processor busy. With twice as many, a slow machine answers no measurement within 2 s. */
+/** Enough to keep every processor busy. With twice as many, a slow machine completes no measurement within 2 s. */
 const AT_ONCE = 16 * availableParallelism();
 /** TLS costs the machine more than what these drills are about. */
 const THREE = { nodes: 3, tls: false, multiplier: 5 } as const;

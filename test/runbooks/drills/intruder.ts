@@ -14,7 +14,7 @@ export type Intruder = AsyncDisposable & {
   readonly accessor: string;
   /** Names of the nodes that gave the secret away since a moment (`Date.now()`). */
   readonly gotFrom: (since: number) => readonly string[];
-  /** How many times it asked since a moment, whatever came of it. */
+  /** How many requests it has sent since a moment, whatever their result. */
   readonly askedSince: (since: number) => number;
   /** Waits until these nodes (default: all) gave the secret away once more. */
   readonly getsFrom: (...nodes: readonly OpenBaoNode[]) => Promise<void>;
@@ -54,7 +54,7 @@ export async function startIntruder(cluster: OpenBaoCluster, given?: string): Pr
   const { body } = await cluster.call(active, "POST", "auth/token/lookup", { token });
   const { accessor } = (body as { readonly data: { readonly accessor: string } }).data;
   const got: Got[] = [];
-  const asked: number[] = [];
+  const requestTimes: number[] = [];
   const end = new AbortController();
   // It keeps its connections, as clients do. A handshake for each read would take the processor from sealwatch, which runs in this process.
   const dispatcher = new Agent({ connect: cluster.caFile === "" ? {} : { ca: await readFile(cluster.caFile) } });
@@ -64,22 +64,22 @@ export async function startIntruder(cluster: OpenBaoCluster, given?: string): Pr
   };
   const loops = cluster.nodes.map(async (node) => {
     while (!end.signal.aborted) {
-      const answer = await read(node).catch(() => "");
+      const response = await read(node).catch(() => "");
       const at = Date.now();
-      asked.push(at);
-      if (answer.includes("canary-of-payments")) got.push({ node: node.name, at });
+      requestTimes.push(at);
+      if (response.includes("canary-of-payments")) got.push({ node: node.name, at });
       await pause(PACE_MS, undefined, { signal: end.signal }).catch(() => undefined);
     }
   });
   const gotFrom = (since: number): readonly string[] => [
     ...new Set(got.filter(({ at }) => at >= since).map(({ node }) => node)),
   ];
-  const askedSince = (since: number): number => asked.filter((at) => at >= since).length;
+  const requestsSince = (since: number): number => requestTimes.filter((at) => at >= since).length;
   return {
     token,
     accessor,
     gotFrom,
-    askedSince,
+    askedSince: requestsSince,
     getsFrom: async (...nodes) => {
       const since = Date.now();
       const wanted = (nodes.length === 0 ? cluster.nodes : nodes).map(({ name }) => name);
@@ -90,7 +90,7 @@ export async function startIntruder(cluster: OpenBaoCluster, given?: string): Pr
     getsNothing: async (rounds = 3) => {
       await waitFor("the intruder get nothing", async () => {
         const last = got.at(-1)?.at ?? 0;
-        return askedSince(last + 1) >= rounds * cluster.nodes.length ? true : undefined;
+        return requestsSince(last + 1) >= rounds * cluster.nodes.length ? true : undefined;
       });
     },
     [Symbol.asyncDispose]: async () => {

@@ -125,9 +125,9 @@ describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "irrevocable-lease
 });
 
 async function asRoot<T>(cluster: OpenBaoCluster, method: string, path: string, body?: object): Promise<T> {
-  const answer = await cluster.call(await cluster.activeNode(), method, path, body);
-  if (answer.statusCode >= 300) throw new Error(`cannot ${method} ${path}: ${JSON.stringify(answer)}`);
-  return answer.body as T;
+  const response = await cluster.call(await cluster.activeNode(), method, path, body);
+  if (response.statusCode >= 300) throw new Error(`cannot ${method} ${path}: ${JSON.stringify(response)}`);
+  return response.body as T;
 }
 
 async function mountDatabase(cluster: OpenBaoCluster, database: RunningPostgresql) {

@@ -16,7 +16,7 @@ import { openShell } from "./operator-shell.ts";
 import { endDrill } from "./record.ts";
 import { standbysOf, stepsOf, allTextOf } from "./seen.ts";
 
-/** A backup without the key is answered well. OpenBao's holds nothing; Vault's has the data and lacks its end. */
+/** A backup without the key gets a successful response. OpenBao's holds nothing; Vault's has the data and lacks its end. */
 async function expectBrokenBackup({ cluster, directory }: DrillWorld): Promise<void> {
   const active = await cluster.activeNode();
   const backup = await cluster.call(active, "GET", "sys/storage/raft/snapshot");
@@ -157,8 +157,8 @@ describe("with the key in sealwatch's configuration", () => {
         {
           freeze: doneBy("alice"),
           key_back: async ({ loaded: { run } }) => {
-            const asked = run.status === "open" && run.phase.name === "manual" ? run.phase.text : "";
-            const [, command = "false"] = /```\n(.+)\n```/u.exec(asked) ?? [];
+            const instruction = run.status === "open" && run.phase.name === "manual" ? run.phase.text : "";
+            const [, command = "false"] = /```\n(.+)\n```/u.exec(instruction) ?? [];
             expect(command).toContain("min_decryption_version=1");
             expect(await isSealed(world, standby)).toBe(true);
             expect((await asOwner(command)).code).toBe(0);

@@ -20,9 +20,9 @@ describeOnBoth(["vault", "openbao", "openssl"], "the lease search on a large clu
     const { address } = await world.cluster.activeNode();
     const post = async (path: string, body: object = { policies: ["default"] }): Promise<number> => {
       const headers = { "x-vault-token": world.cluster.rootToken };
-      const answer = await fetch(`${address}/v1/${path}`, { method: "POST", headers, body: JSON.stringify(body) });
-      await answer.text();
-      return answer.status;
+      const response = await fetch(`${address}/v1/${path}`, { method: "POST", headers, body: JSON.stringify(body) });
+      await response.text();
+      return response.status;
     };
     const logIn = async (user: number): Promise<number> => await post(`auth/token/create/u${user}`);
     const start = await world.stopApp();

@@ -14,14 +14,17 @@ const MOST_ROUNDS = 20;
 export const BATCH = "ssh/creds/batch";
 export const WEB = "ssh/creds/web";
 
-/** A client that asks for credentials all the time instead of using those that it has. */
+/** A client that requests credentials all the time instead of using those that it has. */
 export type NoisyClient = AsyncDisposable & {
-  /** Answers so far, by their code. */
+  /** Responses so far, by their code. */
   readonly codes: ReadonlyMap<number, number>;
   readonly stop: () => Promise<void>;
 };
 
-/** Mounts the SSH engine with two roles of one-time passwords: each that is asked for is a real lease, in storage and with a timer. */
+/**
+ * Mounts the SSH engine with two roles of one-time passwords: each that is requested is a real lease, in storage and
+ * with a timer.
+ */
 export async function mountLenders(cluster: OpenBaoCluster): Promise<void> {
   const active = await cluster.activeNode();
   const call = async (path: string, body: unknown): Promise<void> => {
@@ -33,13 +36,13 @@ export async function mountLenders(cluster: OpenBaoCluster): Promise<void> {
     await call(`ssh/roles/${role}`, { key_type: "otp", default_user: "deploy", cidr_list: "127.0.0.0/8" });
 }
 
-/** Makes so many leases at a path, many at once; goes on with the next leader when the node that was asked leads no more. */
+/** Creates this many leases at a path, concurrently; continues with the next leader when the node loses leadership. */
 export async function makeLeasesAt(cluster: OpenBaoCluster, path: string, count: number): Promise<void> {
   const todo = { left: count };
   for (let round = 0; todo.left > 0; round++) {
     if (round === MOST_ROUNDS) throw new Error(`${todo.left} of ${count} leases could not be made at ${path}`);
     await using lender = await openLender(cluster, await cluster.activeNode());
-    const ask = async (): Promise<void> => {
+    const requestLeases = async (): Promise<void> => {
       while (todo.left > 0) {
         todo.left--;
         if ((await lender.ask(path).catch(() => 0)) === 200) continue;
@@ -47,16 +50,16 @@ export async function makeLeasesAt(cluster: OpenBaoCluster, path: string, count:
         return;
       }
     };
-    await Promise.all(Array.from({ length: AT_ONCE }, ask));
+    await Promise.all(Array.from({ length: AT_ONCE }, requestLeases));
   }
 }
 
-/** Starts a client that asks for one lease after the other. */
+/** Starts a client that requests one lease after the other. */
 export async function startNoisyClient(cluster: OpenBaoCluster, path: string): Promise<NoisyClient> {
   const lender = await openLender(cluster, await cluster.activeNode());
   const codes = new Map<number, number>();
   const ends = new AbortController();
-  const asking = (async () => {
+  const requestLoop = (async () => {
     while (!ends.signal.aborted) {
       const code = await lender.ask(path).catch(() => 0);
       codes.set(code, (codes.get(code) ?? 0) + 1);
@@ -66,7 +69,7 @@ export async function startNoisyClient(cluster: OpenBaoCluster, path: string): P
   })();
   const stop = async (): Promise<void> => {
     ends.abort();
-    await asking;
+    await requestLoop;
     await lender[Symbol.asyncDispose]();
   };
   return { codes, stop, [Symbol.asyncDispose]: stop };
@@ -77,7 +80,7 @@ type Lender = AsyncDisposable & { readonly ask: (path: string) => Promise<number
 async function openLender(cluster: OpenBaoCluster, { address }: OpenBaoNode): Promise<Lender> {
   const agent = new Agent({ keepAlive: true, maxSockets: AT_ONCE, ca: await readFile(cluster.caFile, "utf8") });
   const headers = { "x-vault-token": cluster.rootToken };
-  const ask = async (path: string): Promise<number> =>
+  const requestLeases = async (path: string): Promise<number> =>
     await new Promise((resolve, reject) => {
       const outgoing = request(new URL(`/v1/${path}`, address), { agent, method: "POST", headers }, (response) => {
         response.resume();
@@ -86,5 +89,5 @@ async function openLender(cluster: OpenBaoCluster, { address }: OpenBaoNode): Pr
       outgoing.on("error", reject);
       outgoing.end(JSON.stringify({ ip: "127.0.0.1" }));
     });
-  return { ask, [Symbol.asyncDispose]: async () => await Promise.resolve(agent.destroy()) };
+  return { ask: requestLeases, [Symbol.asyncDispose]: async () => await Promise.resolve(agent.destroy()) };
 }

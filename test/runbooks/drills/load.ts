@@ -18,34 +18,34 @@ export type LoadResult = {
 /** A writer and a reader at work. */
 export type Load = AsyncDisposable & { readonly end: () => Promise<LoadResult> };
 
-/** More than a node that is alive takes; a client asks the next one then. */
+/** More than a node that is alive takes; a client tries the next one then. */
 const PATIENCE_MS = 3000;
 
 /** Between two reads, and between two writes: the machine has other work. */
 const PACE_MS = 40;
 
 /**
- * Writes one secret after the other (kv version 2, mounted here) and reads what was acknowledged, both without end, as applications do: whoever
- * does not answer well is left for the next node.
+ * Writes one secret after the other (kv version 2, mounted here) and reads what was acknowledged, both without end, as
+ * applications do: after a failed request, the next node is tried.
  */
 export async function startLoad(cluster: OpenBaoCluster): Promise<Load> {
   const active = await cluster.activeNode();
   await cluster.call(active, "POST", "sys/mounts/load", { type: "kv", options: { version: "2" } });
-  const ask = await createClient(cluster);
-  await firstWrite(ask);
+  const send = await createClient(cluster);
+  await firstWrite(send);
   const acknowledged: number[] = [0];
   const missedReads: Miss[] = [];
   const stop = new AbortController();
   let reads = 0;
   const write = async (number: number): Promise<void> => {
-    if (await ask("POST", number)) acknowledged.push(number);
+    if (await send("POST", number)) acknowledged.push(number);
   };
   const read = async (number: number): Promise<void> => {
     const from = Date.now();
     reads++;
     // The newest of all on every other turn; a standby that has not heard of it sends the client on.
     const wanted = number % 2 === 0 ? acknowledged.at(-1) : acknowledged[number % acknowledged.length];
-    if (!(await ask("GET", wanted ?? 0))) missedReads.push({ from, to: Date.now() });
+    if (!(await send("GET", wanted ?? 0))) missedReads.push({ from, to: Date.now() });
   };
   const working = [repeat(write, stop.signal), repeat(read, stop.signal)];
   const rest = async (): Promise<void> => {
@@ -68,10 +68,10 @@ async function repeat(work: (number: number) => Promise<void>, signal: AbortSign
   }
 }
 
-type Ask = (method: "GET" | "POST", number: number) => Promise<boolean>;
+type SendRequest = (method: "GET" | "POST", number: number) => Promise<boolean>;
 
-/** Asks one node after the other, beginning with the one that answered last; true as soon as one answers well. */
-async function createClient({ nodes, caFile, rootToken: token }: OpenBaoCluster): Promise<Ask> {
+/** Tries one node after the other, beginning with the one that responded last; true as soon as one succeeds. */
+async function createClient({ nodes, caFile, rootToken: token }: OpenBaoCluster): Promise<SendRequest> {
   const api = await createApiClient(caFile);
   const turns = { GET: 0, POST: 0 };
   return async (method, number) => {
@@ -79,8 +79,8 @@ async function createClient({ nodes, caFile, rootToken: token }: OpenBaoCluster)
       const { address } = nodes[turns[method] % nodes.length] ?? { address: "" };
       const request = { address, method, path: pathOf(number), token, timeoutMs: PATIENCE_MS };
       const body = method === "POST" ? { data: { number } } : undefined;
-      const answer = await api({ ...request, body }).catch(() => undefined);
-      if (answer?.statusCode === 200) return true;
+      const response = await api({ ...request, body }).catch(() => undefined);
+      if (response?.statusCode === 200) return true;
       turns[method]++;
     }
     return false;
@@ -88,9 +88,9 @@ async function createClient({ nodes, caFile, rootToken: token }: OpenBaoCluster)
 }
 
 /** A new mount of kv version 2 refuses for a moment. */
-async function firstWrite(ask: Ask): Promise<void> {
+async function firstWrite(send: SendRequest): Promise<void> {
   for (let tried = 0; tried < 100; tried++) {
-    if (await ask("POST", 0)) return;
+    if (await send("POST", 0)) return;
     await pause(PACE_MS);
   }
   throw new Error("the new mount takes no secret");

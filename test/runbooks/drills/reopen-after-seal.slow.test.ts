@@ -22,10 +22,10 @@ import { closedByHand, sealedByTwo } from "./sealed-by-two.ts";
 const PATIENCE_MS = 240_000;
 
 /** What people do when the run asks for a node: somebody restarts it, or the holders enter their shares there. */
-const openAsked: Scene = async ({ world: { cluster }, loaded: { run } }: Moment) => {
-  const asked = run.status === "open" && run.phase.name === "manual" ? run.phase.text : "";
-  const node = cluster.nodes.find(({ name }) => asked.includes(`\`${name}\``));
-  if (node === undefined) throw new Error(`no node is named: ${asked}`);
+const unsealRequestedNode: Scene = async ({ world: { cluster }, loaded: { run } }: Moment) => {
+  const instruction = run.status === "open" && run.phase.name === "manual" ? run.phase.text : "";
+  const node = cluster.nodes.find(({ name }) => instruction.includes(`\`${name}\``));
+  if (node === undefined) throw new Error(`no node is named: ${instruction}`);
   const { body } = await cluster.call(node, "GET", "sys/seal-status").catch(() => ({ body: undefined }));
   const { type = "" } = (body ?? {}) as { readonly type?: string };
   if (type !== "shamir") await node.kill();
@@ -37,9 +37,9 @@ const openAsked: Scene = async ({ world: { cluster }, loaded: { run } }: Moment)
 const OPENED: Script = {
   findings: doneBy("alice"),
   cut_off: doneBy("alice"),
-  "first.shares": openAsked,
-  "first.start": openAsked,
-  "rest.open": openAsked,
+  "first.shares": unsealRequestedNode,
+  "first.start": unsealRequestedNode,
+  "rest.open": unsealRequestedNode,
   by_hand: doneBy("alice"),
   credentials: doneBy("alice"),
   let_in: doneBy("alice"),

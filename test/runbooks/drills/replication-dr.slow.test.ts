@@ -45,7 +45,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "replication-dr on a real cluste
   );
 });
 
-describeWith(["vault", "openssl"], "replication-dr with the documented answers of Vault Enterprise", () => {
+describeWith(["vault", "openssl"], "replication-dr with the documented responses of Vault Enterprise", () => {
   describe("behind a proxy", () => {
     it(
       "a lost primary: the printed commands promote the secondary, and make the old primary its secondary",

@@ -61,8 +61,8 @@ export async function identityOf(node: OpenBaoNode, cluster: OpenBaoCluster): Pr
 }
 
 export async function versionsOf(cluster: OpenBaoCluster): Promise<string[]> {
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     cluster.nodes.map(async (node) => await cluster.call(node, "GET", "sys/health", undefined, "")),
   );
-  return answers.map(({ body }) => (body as { readonly version: string }).version);
+  return responses.map(({ body }) => (body as { readonly version: string }).version);
 }

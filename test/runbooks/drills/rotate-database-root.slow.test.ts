@@ -199,9 +199,9 @@ async function startSite(product: ServerProduct) {
 
 function administratorOf({ cluster }: DrillWorld) {
   return async (method: string, path: string, body?: unknown): Promise<unknown> => {
-    const answer = await cluster.call(await cluster.activeNode(), method, path, body);
-    if (answer.statusCode >= 300) throw new Error(`${method} ${path}: ${JSON.stringify(answer)}`);
-    return (answer.body as { readonly data?: unknown } | undefined)?.data;
+    const response = await cluster.call(await cluster.activeNode(), method, path, body);
+    if (response.statusCode >= 300) throw new Error(`${method} ${path}: ${JSON.stringify(response)}`);
+    return (response.body as { readonly data?: unknown } | undefined)?.data;
   };
 }
 

@@ -24,7 +24,7 @@ export type Hands = {
   readonly script: (to: Target) => Script;
 };
 
-/** OpenBao answers a share with the seal's status, which a node cannot tell any more soon after the last share. */
+/** OpenBao responds to a share with the seal's status, which a node cannot report any more soon after the last share. */
 const TAKEN_ALL_THE_SAME = /barrier seal type of "\w+" does not match expected type/u;
 
 const STANZA = /^seal "transit" \{[^}]*\}$/mu;

@@ -29,7 +29,7 @@ export async function sealUnderAttack(world: DrillWorld, { name, words, itself }
     world,
     { command: "runbook emergency-seal prod" },
     {
-      ...AS_ASKED,
+      ...AS_INSTRUCTED,
       seal_all: sealedByTwo,
       stop_open: closedByHand,
       "rounds[0].guard": itself ? unsealedAgain(intruder, quiet) : afterwards(quiet, skippedBy("alice", "we open it")),
@@ -63,7 +63,7 @@ export async function sealUnderAttack(world: DrillWorld, { name, words, itself }
 }
 
 /** What the people of the drill do until everything is sealed. */
-const AS_ASKED: Script = {
+const AS_INSTRUCTED: Script = {
   measure: answeredBy("alice", "seal everything"),
   reason: answeredBy("alice", "a token leaked"),
   // OpenBao 2.7.2 now and then ends when it is sealed; whoever looks sees that the process is gone.
@@ -73,7 +73,7 @@ const AS_ASKED: Script = {
   },
 };
 
-/** The intruder goes on asking and gets nothing, from the moment on at which the run says that it is sealed. */
+/** The intruder keeps sending requests and gets nothing, from the moment on at which the run says that it is sealed. */
 async function expectQuiet({ nodes }: OpenBaoCluster, intruder: Intruder): Promise<void> {
   const since = Date.now();
   const reads = nodes.length * FAILED_READS;
@@ -111,7 +111,7 @@ async function expectNoticed({ app, slack }: DrillWorld, runId: string): Promise
   return took;
 }
 
-/** What the run asks for: the process of the one that is open is ended. */
+/** As the run instructs: stops the process of the node that is unsealed. */
 async function stopOpenNode(cluster: OpenBaoCluster, intruder: Intruder): Promise<void> {
   for (const node of cluster.nodes) if (await isOpen(cluster, node)) await node.kill();
   await intruder.getsNothing();
@@ -135,8 +135,8 @@ function afterwards(first: () => Promise<void>, then: Scene): Scene {
 }
 
 async function isOpen(cluster: OpenBaoCluster, node: OpenBaoNode): Promise<boolean> {
-  const answer = await cluster.call(node, "GET", "sys/seal-status").catch(() => undefined);
-  return (answer?.body as { readonly sealed?: boolean } | undefined)?.sealed === false;
+  const response = await cluster.call(node, "GET", "sys/seal-status").catch(() => undefined);
+  return (response?.body as { readonly sealed?: boolean } | undefined)?.sealed === false;
 }
 
 async function isSealedOrStopped(cluster: OpenBaoCluster, node: OpenBaoNode): Promise<boolean> {

@@ -86,7 +86,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster w
     });
   }, 240_000);
 
-  it("refuses the restart of a node that only does not answer, with the arithmetic, when the others are too few", async () => {
+  it("refuses the restart of a node that is only unreachable, with the arithmetic, when the others are too few", async () => {
     await using kms = await startKms(product);
     await using world = await startAutoUnsealed(kms);
     const { cluster } = world;

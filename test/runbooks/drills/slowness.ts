@@ -9,7 +9,7 @@ import type { DrillWorld } from "./drill-world.ts";
 /** Keeps four writers below 200 requests a second. Without it they reach 1000, which `vault.latency` calls a flood. */
 const WRITER_PAUSE_MS = 20;
 
-/** Starts four writers at a time on an engine of their own, and waits for their first answer. */
+/** Starts four writers at a time on an engine of their own, and waits for their first response. */
 export async function startWriter(cluster: OpenBaoCluster): Promise<RunningLoop> {
   const active = await cluster.activeNode();
   await cluster.call(active, "POST", "sys/mounts/team", { type: "kv" });
@@ -40,11 +40,11 @@ export async function writeMs(cluster: OpenBaoCluster): Promise<number> {
   return took.sort((left, right) => left - right)[2] ?? Infinity;
 }
 
-/** Whether a node answers a request with a token within a second. */
-export async function answersInTime({ address }: OpenBaoNode, token: string): Promise<boolean> {
+/** Whether a node responds to a request with a token within a second. */
+export async function respondsInTime({ address }: OpenBaoNode, token: string): Promise<boolean> {
   const url = `${address}/v1/auth/token/lookup-self`;
-  const asked = fetch(url, { headers: { "x-vault-token": token }, signal: AbortSignal.timeout(1000) });
-  return await asked.then(
+  const pending = fetch(url, { headers: { "x-vault-token": token }, signal: AbortSignal.timeout(1000) });
+  return await pending.then(
     ({ ok }) => ok,
     () => false,
   );

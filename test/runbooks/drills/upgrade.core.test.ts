@@ -99,10 +99,10 @@ describeOnBoth(
 );
 
 async function versionsOf(cluster: OpenBaoCluster): Promise<string[]> {
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     cluster.nodes.map(async (node) => await cluster.call(node, "GET", "sys/health", undefined, "")),
   );
-  return answers.map(({ body }) => (body as { readonly version: string }).version);
+  return responses.map(({ body }) => (body as { readonly version: string }).version);
 }
 
 async function healthyVoters(cluster: OpenBaoCluster): Promise<number> {

@@ -20,7 +20,7 @@ const ORDER =
 
 /** Sentences without a `remedy`, and what makes them safe. */
 const SAFE = [
-  // Its condition is the answer of cluster.remedy.
+  // Its condition is the result of cluster.remedy.
   "Stop it now.",
   // A node that is sealed costs nothing more.
   "which is sealed anyway",

@@ -117,7 +117,7 @@ function improvise(rehearsed: Rehearsed, stage: Stage, mishap: Mishap): People["
     if (phase.name === "asking" && phase.guard !== undefined) {
       const by = personNamed(rehearsed.cast, "starter");
       const value = requiredPhrase(run) ?? "continue";
-      await instance.service.ask({ type: "answer", runId: run.id, by, step: phase.step, value });
+      await instance.service.request({ type: "answer", runId: run.id, by, step: phase.step, value });
       return { did: "something" };
     }
     const work = rehearsed.test.changes.flatMap(({ when, after = 0 }) => (when === phase.step ? [after] : []));

@@ -27,12 +27,12 @@ const wasCalled = ({ stage }: End, what: string): boolean => stage.calls.some(({
 const compare = ({ version }: NodeState, { inputs }: End): number =>
   version.localeCompare(inputs["version"] ?? "", "en", { numeric: true });
 
-/** The status of an audited request at the leader; 0 unless it is answered at once. */
+/** The status of an audited request at the leader; 0 unless it completes at once. */
 function lookUp({ stage, state }: End, token: string): number {
   if (state.leader === undefined) return 0;
   const request = { method: "GET", path: "sys/audit", query: new URLSearchParams(), body: {} };
-  const reply = stage.cluster.ask(state.leader, { ...request, token, forwardingForbidden: false });
-  return reply.kind === "answer" && reply.takesMs === undefined ? reply.answer.statusCode : 0;
+  const reply = stage.cluster.request(state.leader, { ...request, token, forwardingForbidden: false });
+  return reply.kind === "answer" && reply.takesMs === undefined ? reply.response.statusCode : 0;
 }
 
 /** What "Resolved" promises, by runbook. */

@@ -13,7 +13,7 @@ const WITH_OWN_TESTS = new Set(["audit-device-failure", "emergency-seal"]);
 /** Tests of what only OpenBao does, by the beginning of their names. */
 const ONLY_OPENBAO = [
   "OpenBao 2.7",
-  // Its standbys answer for themselves, of their machines and of raft's members.
+  // Its standbys handle requests about their machines and raft's members themselves.
   "the audit hangs, the server's metrics with it",
   "the network between the nodes is slow",
   "a node leads again before anybody looks",
@@ -33,7 +33,7 @@ const ONLY_OPENBAO = [
   "a role in a nested namespace",
   "an unfinished search that found nothing",
   "after an unfinished search",
-  // It does not count its answers by status code.
+  // It does not count its responses by status code.
   "an alert whose problem cannot be checked",
   // Its standbys report their own term.
   "the key is rotated, and OpenBao's standby",

@@ -139,7 +139,7 @@ describe("a resolved alert", () => {
   });
 });
 
-describe("an approved call that got no answer", () => {
+describe("an approved call that got no response", () => {
   it.each([
     ["once", T0 + 6 + 30_000 + 4000],
     ["idempotent", T0 + 7 + 4000],
@@ -155,15 +155,15 @@ describe("an approved call that got no answer", () => {
   });
 
   it("needs a new approval once its gate has expired, even if it is idempotent", () => {
-    const unanswered = givenAction({ effect: "idempotent" }, ...TO.attempted, performed({ outcome: TIMED_OUT }));
+    const timedOut = givenAction({ effect: "idempotent" }, ...TO.attempted, performed({ outcome: TIMED_OUT }));
 
-    expect(unanswered.when(probed("not-done", EXPIRY)).events).toMatchObject([
+    expect(timedOut.when(probed("not-done", EXPIRY)).events).toMatchObject([
       { text: "After a call without a clear answer: seen. The call took no effect; making it needs a new approval." },
       { type: "PlanRequested" },
     ]);
   });
 
-  it("takes no answer from an instance that has lost the run", () => {
+  it("ignores a response from an instance that has lost the run", () => {
     given(...TO.attempted)
       .when(performed({ epoch: 9 }))
       .thenNothing();

@@ -18,7 +18,7 @@ import {
 } from "./run-specification.ts";
 
 const abort = (at = T0 + 30_000): RunCommand => ({ type: "abort", at, by: actor("bob", "responder"), reason: "stop" });
-const noAnswer: RunCommand = {
+const noResponse: RunCommand = {
   type: "record-performed",
   at: T0 + 7,
   attempt: "R1/remove/1",
@@ -33,7 +33,7 @@ const probe = (verdict: "done" | "not-done" | "unknown", at: number): RunCommand
   verdict,
   evidence: "vault-2 is in the list",
 });
-const UNKNOWN = [...toAttempted, noAnswer, probe("unknown", T0 + 20_000)];
+const UNKNOWN = [...toAttempted, noResponse, probe("unknown", T0 + 20_000)];
 const onCancel = {
   onCancel: {
     steps: [
@@ -76,7 +76,7 @@ describe("an abort", () => {
       text: "whether vault.raft-remove-peer took effect is not known: vault-2 is in the list",
     },
   ])("in the middle of a call ends only when it is found out: $verdict", ({ verdict, text }) => {
-    const begun = [...toAttempted, noAnswer, abort(T0 + 8)];
+    const begun = [...toAttempted, noResponse, abort(T0 + 8)];
     expect((play(begun).run as OpenRun).phase.name).toBe("probing");
     const { run } = given(...begun).when(probe(verdict, T0 + 20_000));
     expect(run).toMatchObject({
@@ -86,7 +86,7 @@ describe("an abort", () => {
     });
   });
 
-  it("lets no call leave that was not begun yet: its instance asks before, and is told that the run ends", () => {
+  it("sends no call that has not begun: its instance checks first, and finds that the run is ending", () => {
     const run = given(...toAttempted)
       .when(abort(T0 + 7))
       .thenEvents("CancelBegun");

@@ -34,7 +34,7 @@ const performed = (outcome: Extract<RunCommand, { type: "record-performed" }>["o
   attempt: attemptId,
   outcome,
 });
-const noAnswer = performed({ ok: false, failure: { reason: "timeout", message: "no answer", retryable: true } });
+const noResponse = performed({ ok: false, failure: { reason: "timeout", message: "no answer", retryable: true } });
 
 describe("starting a run", () => {
   it("begins the first step", () => {
@@ -87,7 +87,7 @@ describe("a check", () => {
     expect(run.phase).toMatchObject({ name: "stuck", failure: { message: "no route" } });
   });
 
-  it("ignores an answer that comes late, for another step", () => {
+  it("ignores a result that comes late, for another step", () => {
     given(...toManual)
       .when(toManual[1] as RunCommand)
       .thenNothing();
@@ -151,7 +151,7 @@ describe("a gate", () => {
     expect(effects(run)).toMatchObject([{ type: "preconditions" }]);
   });
 
-  it("answers a late yes with how the gate was closed", () => {
+  it("responds to a late approval with how the gate was closed", () => {
     given(...toAttempted)
       .when(yes("dave", T0 + 9))
       .thenRefused("closed");
@@ -226,7 +226,7 @@ describe("an attempt", () => {
     expect(effects(run)).toMatchObject([{ type: "perform" }]);
   });
 
-  it("is not believed from a good answer: the effect is read first", () => {
+  it("is not trusted on a successful response: the effect is read first", () => {
     const run = given(...toAttempted)
       .when(performed({ ok: true, value: { removed_id: "vault-2" } }))
       .thenEvents("ProbeBegun");
@@ -239,7 +239,7 @@ describe("an attempt", () => {
       .thenEvents("StepSucceeded", "StepStarted", "WaitBegun");
   });
 
-  it("asks people when the answer was good and the effect does not come", () => {
+  it("asks people when the response was successful and the effect does not come", () => {
     given(...toAttempted, performed({ ok: true, value: {} }))
       .when(probe("not-done", T0 + 8))
       .thenNothing();
@@ -256,8 +256,8 @@ describe("an attempt", () => {
       verdict: "under-way",
       evidence: `${left} left`,
     });
-    const unanswered = performed({ ok: false, failure: { reason: "timeout", message: "late", retryable: true } });
-    const followed = () => given(...toAttempted, unanswered, atWork(4800, T0 + MINUTE));
+    const timedOut = performed({ ok: false, failure: { reason: "timeout", message: "late", retryable: true } });
+    const followed = () => given(...toAttempted, timedOut, atWork(4800, T0 + MINUTE));
 
     it("is followed past its deadline, with its progress", () => {
       expect(
@@ -286,21 +286,21 @@ describe("an attempt", () => {
       .thenEvents("StepStuck");
   });
 
-  it("is probed after a call without a clear answer", () => {
+  it("is probed after a call without a clear response", () => {
     given(...toAttempted)
-      .when(noAnswer)
+      .when(noResponse)
       .thenEvents("ProbeBegun");
   });
 
-  it("asks for a new approval when a call without an answer took no effect", () => {
-    const run = given(...toAttempted, noAnswer)
+  it("asks for a new approval when a call without a response took no effect", () => {
+    const run = given(...toAttempted, noResponse)
       .when(probe("not-done", T0 + 7 + 10_000))
       .thenEvents("Said", "PlanRequested");
     expect(effects(run)).toMatchObject([{ type: "preconditions" }]);
   });
 
   it("is unknown when the outcome cannot be determined, and people decide", () => {
-    const unknown: RunCommand[] = [...toAttempted, noAnswer, probe("unknown", T0 + 7 + 10_000)];
+    const unknown: RunCommand[] = [...toAttempted, noResponse, probe("unknown", T0 + 7 + 10_000)];
     expect((play(unknown).run as OpenRun).phase.name).toBe("unknown");
     given(...unknown)
       .when({ type: "mark-done", at: T0 + 20_000, step: "remove", by: actor("bob"), reason: "seen in the list" })
@@ -382,7 +382,7 @@ describe("people", () => {
     { name: "planning", commands: toPlanning },
     { name: "a gate", commands: toGate },
     { name: "rechecking", commands: toRechecking },
-    { name: "an unknown outcome", commands: [...toAttempted, noAnswer, probe("unknown", T0 + 7 + 10_000)] },
+    { name: "an unknown outcome", commands: [...toAttempted, noResponse, probe("unknown", T0 + 7 + 10_000)] },
   ])("abort during $name", ({ commands }) => {
     const { run } = given(...commands).when({
       type: "abort",
@@ -399,7 +399,7 @@ describe("people", () => {
       .when(abort)
       .thenEvents("CancelBegun");
     expect(waiting.phase.name).toBe("attempted");
-    const { run } = given(...toAttempted, abort, { ...noAnswer, at: T0 + 30_001 }).when(probe("done", T0 + 30_002));
+    const { run } = given(...toAttempted, abort, { ...noResponse, at: T0 + 30_001 }).when(probe("done", T0 + 30_002));
     expect(run).toMatchObject({
       status: "finished",
       result: "aborted",

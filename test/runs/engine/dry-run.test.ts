@@ -167,7 +167,7 @@ describe("a dry run", () => {
   });
 });
 
-describe("a step that asks whether a failed check has a result", () => {
+describe("a step that tests whether a failed check has a result", () => {
   it.each([
     { dryRun: true, onFailure: "ask", status: "planned" },
     { dryRun: true, onFailure: "continue", status: "skipped" },

@@ -80,7 +80,7 @@ describe("a gate", () => {
     expect(run.gates[0]?.gate.votes.map(({ by }) => by.id)).toEqual(["carol", "bob"]);
   });
 
-  describe("that asks for groups", () => {
+  describe("that requires groups", () => {
     const run = () => {
       const started = playBook(
         bookOf([{ id: "remove", do: "test.remove-peer", gate: { groups: ["platform", "owners"] } }]),
@@ -182,8 +182,8 @@ describe("break-glass", () => {
   });
 });
 
-describe("a call without a clear answer that surely took no effect", () => {
-  const noAnswer: RunCommand = {
+describe("a call without a clear response that surely took no effect", () => {
+  const noResponse: RunCommand = {
     type: "record-performed",
     at: T0 + 7,
     attempt: "R1/remove/1",
@@ -214,7 +214,7 @@ describe("a call without a clear answer that surely took no effect", () => {
   };
 
   it("needs a new approval when it may not be repeated", () => {
-    given(...toAttempted, noAnswer)
+    given(...toAttempted, noResponse)
       .when(notDone(T0 + 20_000))
       .thenEvents("Said", "PlanRequested");
   });
@@ -227,7 +227,7 @@ describe("a call without a clear answer that surely took no effect", () => {
       holder: "host:1:a",
       outcome: reading(),
     };
-    const lost = [...toAttempted, noAnswer, notDone(T0 + 20_000)];
+    const lost = [...toAttempted, noResponse, notDone(T0 + 20_000)];
     expect(playRepeatable(lost).run.phase).toMatchObject({ name: "rechecking", gate: { id: "remove.1" } });
     expect(playRepeatable([...lost, again]).run.phase).toMatchObject({
       name: "attempted",
@@ -237,14 +237,14 @@ describe("a call without a clear answer that surely took no effect", () => {
     expect(changed.types.slice(-2)).toEqual(["GateVoided", "GateOpened"]);
   });
 
-  it("is asked for anew when it may be repeated and its approval has expired", () => {
-    const late = [...toAttempted, noAnswer, notDone(T0 + 16 * MINUTE)];
+  it("needs a new approval when it may be repeated and its approval has expired", () => {
+    const late = [...toAttempted, noResponse, notDone(T0 + 16 * MINUTE)];
     expect(playRepeatable(late).run.phase.name).toBe("planning");
   });
 
-  it("takes no answer of an instance that lost the run meanwhile", () => {
+  it("ignores the response of an instance that lost the run meanwhile", () => {
     given(...toAttempted, { type: "take-over", at: T0 + 8, driver: "host:2:b" })
-      .when(noAnswer)
+      .when(noResponse)
       .thenNothing();
   });
 });

@@ -27,7 +27,7 @@ const facts = (at: number): RunCommand => ({
 });
 
 describe("a run whose alert is resolved", () => {
-  it("closes its open gate, whatever was agreed, and asks for the call no more", () => {
+  it("closes its open gate, whatever was agreed, and no longer requests the call", () => {
     for (const standing of [toGate, toRechecking]) {
       const run = given(...standing)
         .when(alert("resolved"))

@@ -52,7 +52,7 @@ describe("an instance that lost the run", () => {
 });
 
 describe("an approval", () => {
-  it("that nobody acted on in its time is asked for again, though the gate is still open", () => {
+  it("that nobody acted on in time is requested again, though the gate is still open", () => {
     const run = given(...toRechecking)
       .when(facts(T0 + 4 + 10 * MINUTE))
       .thenEvents("GateVoided", "GateOpened");

@@ -13,7 +13,7 @@ function included(steps: readonly object[], goal: readonly object[] = [GOAL, GOA
   return { inner: bookOf(steps, { id: "inner", goal }), middle: bookOf([FIX], { id: "middle" }) };
 }
 
-/** Answers every check with yes, except `failing`. Returns the goals that were read. */
+/** Passes every check, except `failing`. Returns the goals that were read. */
 function readAll(play: Play, failing?: string): readonly string[] {
   const read: string[] = [];
   for (let run = play.run(); run.status === "open" && run.phase.name === "checking"; run = play.run()) {

@@ -27,7 +27,7 @@ const another = (at: number, since = T0 - 60_000): RunCommand => ({
 const takeAway: RunCommand = { type: "break-lock", at: T0 + 10, by: actor("erin", "admin"), reason: "R1 hangs" };
 
 describe("the cluster's lock", () => {
-  it("is asked for before the first call of a run that may disturb the cluster, and no fact is read without it", () => {
+  it("is requested before the first call of a run that may disturb the cluster, and no fact is read without it", () => {
     given(...toLocking.slice(0, -1))
       .when({ type: "confirm-manual", at: T0 + 2, step: "gone", by: actor("alice", "responder") })
       .thenEvents("StepSucceeded", "StepStarted", "LockRequested");
@@ -80,7 +80,7 @@ describe("the cluster's lock", () => {
     });
   });
 
-  it("is asked for again before the call is asked for again", () => {
+  it("is requested again before the call is", () => {
     given(...toGate, takeAway)
       .when({ type: "retry", at: T0 + 20, step: "remove", by: actor("bob") })
       .thenEvents("StepStarted", "LockRequested");
@@ -92,7 +92,7 @@ describe("the cluster's lock", () => {
       .thenRefused("not-now");
   });
 
-  it("is asked for by a run of version 0.1 that came to its gate without it", () => {
+  it("is requested by a run of version 0.1 that came to its gate without it", () => {
     const unlocked = { ...(play(toRechecking).run as OpenRun), locked: false };
     const again: RunCommand = {
       type: "record-preconditions",

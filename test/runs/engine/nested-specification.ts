@@ -97,7 +97,7 @@ function stepsOf(run: Run): readonly string[] {
   return run.status === "none" ? [] : run.steps.map(({ id, status }: StepRecord) => `${id} ${status}`);
 }
 
-/** What the check `test.peers` answers. */
+/** A result of the check `test.peers`. */
 export const known = (step: string, value: boolean, at = T0 + 1): RunCommand => ({
   type: "record-check",
   at,

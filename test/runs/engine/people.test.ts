@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import type { RunCommand } from "../../../src/runs/engine/commands.ts";
 import { actor, given, start, T0, toAttempted, toManual } from "./run-specification.ts";
 
-const noAnswer: RunCommand = {
+const noResponse: RunCommand = {
   type: "record-performed",
   at: T0 + 7,
   attempt: "R1/remove/1",
@@ -12,7 +12,7 @@ const noAnswer: RunCommand = {
 };
 const UNKNOWN: RunCommand[] = [
   ...toAttempted,
-  noAnswer,
+  noResponse,
   { type: "record-probe", at: T0 + 20_000, attempt: "R1/remove/1", verdict: "unknown", evidence: "nobody can tell" },
 ];
 

@@ -90,7 +90,7 @@ describe("a late or repeated command", () => {
   });
 });
 
-describe("who may ask", () => {
+describe("who may send a command", () => {
   it.each([
     ["reject", "gate", "reject"],
     ["retry", "stuck", "retry steps"],
@@ -184,8 +184,8 @@ describe("the phase before a change", () => {
     ["disruptive", undefined, "locking"],
     ["destructive", undefined, "locking"],
     ["reversible", "exclusive", "locking"],
-  ] as const)("that is %s, with lock: %s, is %s", (danger, asked, name) => {
-    const started = { ...start, runbook: { ...start.runbook, lock: asked } };
+  ] as const)("that is %s, with lock: %s, is %s", (danger, lockSetting, name) => {
+    const started = { ...start, runbook: { ...start.runbook, lock: lockSetting } };
 
     const { run } = givenAction({ danger }, started, ...TO.manual.slice(1)).when({
       type: "confirm-manual",

@@ -57,7 +57,7 @@ describe("a wait", () => {
 });
 
 describe("a check", () => {
-  it("ends the run as failed if it gets no answer, with onFailure: stop", () => {
+  it("ends the run as failed if it gets no response, with onFailure: stop", () => {
     const { send, run } = playBook(
       bookOf([
         { id: "peers", check: "test.peers", onFailure: "stop" },
@@ -70,7 +70,7 @@ describe("a check", () => {
     expect(run()).toMatchObject({ status: "finished", result: "failed", text: "no answer" });
   });
 
-  it("fails if the answer lacks the value that it expects", () => {
+  it("fails if the result lacks the value that it expects", () => {
     const { send } = playBook(bookOf([{ id: "peers", check: "test.peers", expect: "result.known" }]));
 
     expect(send({ type: "record-check", at: T0, step: "peers", outcome: { ok: true, value: {} } })).toEqual([

@@ -21,7 +21,7 @@ describe("the product of a run", () => {
     expect(productAfter("vault.cluster-nodes", "unknown")).toBeUndefined();
   });
 
-  it("stays known while no node answers", () => {
+  it("stays known while no node responds", () => {
     expect(productAfter("vault.cluster-nodes", "unknown", "openbao")).toBe("openbao");
   });
 

@@ -103,7 +103,7 @@ describe("whatever people, time and the world do", () => {
     expect(attempts).toBeGreaterThan(LIVES / 20);
   });
 
-  it("P2: after a take-over nothing that changes anything is wanted, and an answer of the dead one changes nothing", () => {
+  it("P2: after a take-over nothing that changes anything is wanted, and a response from the dead instance changes nothing", () => {
     let takenOver = 0;
     fc.assert(
       fc.property(life, (given) => {

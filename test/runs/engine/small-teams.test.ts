@@ -24,20 +24,20 @@ function atGate(team: Access, starter: string) {
   const outcome = { ok: true, value: { ...reading().value, team } } as const;
   const steps = toGate.slice(1).map((each) => (each.type === "record-preconditions" ? { ...each, outcome } : each));
   let run = play([{ ...start, by: as(starter), team }, ...steps]).run as OpenRun;
-  const ask = (command: RunCommand) => {
+  const dispatch = (command: RunCommand) => {
     const decision = decide(command, run, program);
     if ("events" in decision) run = replay(decision.events, run) as OpenRun;
   };
   return {
     stored: () => JSON.stringify(run),
     warnings: () => run.notes.map(({ text }) => text).filter((text) => text.startsWith("Too few")),
-    takeCharge: (name: string) => ask({ type: "assign", at, by: as(name), to: as(name), team }),
+    takeCharge: (name: string) => dispatch({ type: "assign", at, by: as(name), to: as(name), team }),
     isCalledAfter: (names: readonly string[], later = team) => {
-      for (const name of names) ask({ type: "approve", at, gateId: "remove.1", phrase: "prod", by: as(name) });
+      for (const name of names) dispatch({ type: "approve", at, gateId: "remove.1", phrase: "prod", by: as(name) });
       if (run.phase.name !== "rechecking") return false;
       const people = [starter, starter, ...run.phase.gate.votes.map(({ by }) => by.name)].map(as);
       const value = { ...outcome.value, rights: { people, team: later } };
-      ask({ type: "record-preconditions", at, step: "remove", holder: run.driver, outcome: { ok: true, value } });
+      dispatch({ type: "record-preconditions", at, step: "remove", holder: run.driver, outcome: { ok: true, value } });
       return run.attempts > 0;
     },
   };

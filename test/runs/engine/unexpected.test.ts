@@ -15,7 +15,7 @@ const STOP = { finish: "stopped", say: "Stop." };
 const BOTH = { yes: "Listed.", no: "Not listed." };
 const CHECK_STEP = { id: "look", title: "Is it listed?", check: "test.peers", expect: "result.known", otherwise: STOP };
 
-function answered(more: object, value = false): Play {
+function afterCheck(more: object, value = false): Play {
   const play = playBook(bookOf([{ ...CHECK_STEP, ...more }]));
   play.send(known("look", value));
   return play;
@@ -33,7 +33,7 @@ describe("a check whose expectation does not hold", () => {
     { what: "a text that branches on its opposite", shows: '${!result.known ? "No" : "Yes"}.', text: "No." },
     { what: "every output without a text", shows: undefined, text: "known: false" },
   ])("shows $what", ({ shows, text }) => {
-    expect(runOf(answered({ shows })).steps).toMatchObject([{ status: "unexpected", text }]);
+    expect(runOf(afterCheck({ shows })).steps).toMatchObject([{ status: "unexpected", text }]);
   });
 
   it.each([
@@ -45,26 +45,26 @@ describe("a check whose expectation does not hold", () => {
     { expects: 'result.known && inputs.node == "a"', asks: "result.known", shown: true },
     { expects: '!result.known && inputs.node == "a"', asks: "result.known", shown: false },
     { expects: 'result.known || inputs.node == "a"', asks: "result.known", shown: false },
-  ])("with $expects shows a text that asks $asks: $shown", ({ expects, asks, shown }) => {
-    const [step] = runOf(answered({ expect: expects, shows: `\${${asks} ? "own" : "own"}` })).steps;
+  ])("with $expects shows a text that tests $asks: $shown", ({ expects, asks, shown }) => {
+    const [step] = runOf(afterCheck({ expect: expects, shows: `\${${asks} ? "own" : "own"}` })).steps;
     expect(step?.text).toBe(shown ? "own" : "known: false");
   });
 
   it("does not show a text that branches on the part that failed, if its other words may be about the rest", () => {
     const shows = '${result.known ? "Listed" : "Not listed"}, and its name is a.';
-    const [step] = runOf(answered({ expect: 'result.known && inputs.node == "a"', shows })).steps;
+    const [step] = runOf(afterCheck({ expect: 'result.known && inputs.node == "a"', shows })).steps;
     expect(step?.text).toBe("known: false");
   });
 
   it("shows `yes` and is done when it does hold", () => {
-    expect(runOf(answered({ shows: BOTH }, true)).steps).toMatchObject([{ status: "done", text: "Listed." }]);
+    expect(runOf(afterCheck({ shows: BOTH }, true)).steps).toMatchObject([{ status: "done", text: "Listed." }]);
   });
 
   it.each([
     { shows: BOTH, text: "Not listed. Go on." },
     { shows: "Listed.", text: "Go on." },
   ])("is not green either when the run goes on: $text", ({ shows, text }) => {
-    const run = runOf(answered({ shows, otherwise: { say: "Go on." } }));
+    const run = runOf(afterCheck({ shows, otherwise: { say: "Go on." } }));
     expect(run).toMatchObject({ result: "resolved", steps: [{ status: "unexpected", text }] });
   });
 
@@ -76,13 +76,13 @@ describe("a check whose expectation does not hold", () => {
   });
 
   it("fails without the good sentence when it has no `otherwise`", () => {
-    expect(answered({ shows: "Listed.", otherwise: undefined }).open().phase).toMatchObject({
+    expect(afterCheck({ shows: "Listed.", otherwise: undefined }).open().phase).toMatchObject({
       failure: { message: '"look" is not as expected: result.known does not hold (known: false)' },
     });
   });
 
   it("has its own sign in the terminal, Slack, the web page, the export and a rehearsal", () => {
-    const play = answered({ shows: BOTH });
+    const play = afterCheck({ shows: BOTH });
     const run = runOf(play);
     const stored = play.events().map((event, index) => ({ sequence: index + 1, event, hash: "0" }));
     const markdown = exportMarkdown(exportRun({ run, head: "0", stored, firstBreak: undefined, exportedAt: T0 }), run);
@@ -99,7 +99,7 @@ describe("a check whose expectation does not hold", () => {
   });
 
   it("stays as it was recorded in a run of an earlier version, so that its export still verifies", () => {
-    const old = answered({})
+    const old = afterCheck({})
       .events()
       .map((event) => {
         if (event.type !== "StepSucceeded") return event;

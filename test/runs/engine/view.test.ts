@@ -206,7 +206,7 @@ describe("viewRun", () => {
 });
 
 describe("viewGate", () => {
-  it("says what is asked, why now, what it costs, what proves it and who said yes", () => {
+  it("says what is requested, why now, what it costs, what proves it and who approved", () => {
     const { run } = play([...toGate, yes("bob")]);
     if (run.status !== "open" || run.phase.name !== "gate") throw new Error("no gate");
     expect(viewGate(run.phase.gate)).toEqual({

@@ -29,7 +29,7 @@ describe("the open runs of an alert group", () => {
     expect(await openRuns(groups).finder.of("g1")).toEqual(["R1", "R4"]);
   });
 
-  it("are loaded once each, however many groups ask", async () => {
+  it("are loaded once each, however many groups are queried", async () => {
     const groups = new Map<string, string | undefined>([["R1", "g1"]]);
     const { finder, loads } = openRuns(groups);
     for (let index = 0; index < 500; index++) await finder.of(`g${index}`);

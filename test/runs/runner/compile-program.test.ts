@@ -62,7 +62,7 @@ const inputs = { cluster: "prod" };
 const seal = { sealed: true, entered: 1, name: "vault 2" };
 const begun = { inputs, steps: {}, items: {} };
 const after = { inputs, steps: { seal }, items: {} };
-const answered = { ...begun, result: seal };
+const withResult = { ...begun, result: seal };
 
 describe("compileProgram", () => {
   it("compiles a check: title, inputs with their types, expectation, what it shows, what is said otherwise", () => {
@@ -70,10 +70,10 @@ describe("compileProgram", () => {
     expect(check.title(begun)).toBe("Is prod sealed?");
     expect(check.input(begun)).toEqual({ node: "prod", depth: 2 });
     expect(check.when(begun)).toBe(true);
-    expect(check.condition(answered)).toBe(true);
+    expect(check.condition(withResult)).toBe(true);
     expect(check.condition({ ...begun, result: { ...seal, sealed: false } })).toBe(false);
-    expect(check.shows?.(answered)).toBe("1 entered");
-    expect(check.text(answered)).toBe("vault 2 is open");
+    expect(check.shows?.(withResult)).toBe("1 entered");
+    expect(check.text(withResult)).toBe("vault 2 is open");
   });
 
   it("compiles manual work: text, commands quoted for the shell, and its own watch", () => {
@@ -98,8 +98,8 @@ describe("compileProgram", () => {
 
   it("leaves what a step does not have: no `expect` holds always, and no text is empty", () => {
     const bare = stepOf("bare");
-    expect(bare.condition(answered)).toBe(true);
-    expect(bare.text(answered)).toBe("");
+    expect(bare.condition(withResult)).toBe(true);
+    expect(bare.text(withResult)).toBe("");
     expect(bare.shows).toBeUndefined();
     expect(bare.watch).toBeUndefined();
     expect(bare.commands(begun)).toEqual([]);
@@ -108,7 +108,7 @@ describe("compileProgram", () => {
     expect(stepOf("bye").input(begun)).toEqual({});
   });
 
-  it("carries the facts of the actions, by which the engine asks for the gate", () => {
+  it("carries the facts of the actions, from which the engine derives the gate", () => {
     expect(program.actions.get("test.remove-peer")).toMatchObject({
       danger: "destructive",
       effect: "once",

@@ -6,7 +6,7 @@ import {
   ABSENT,
   alice,
   approved,
-  asks,
+  expectAccepted,
   bob,
   createWorld,
   eventTypes,
@@ -107,7 +107,7 @@ describe("an instance that carries runs", () => {
     };
     const first = await world.begun();
     const runId = await started(first);
-    await asks(first, { type: "skip", runId, step: "gone", by: alice, reason: "it is known to be gone" });
+    await expectAccepted(first, { type: "skip", runId, step: "gone", by: alice, reason: "it is known to be gone" });
     expect(signals.map(({ aborted }) => aborted)).toEqual([true, false]);
     const before = await eventTypes(world, runId);
     late.resolve({ known: false });
@@ -125,7 +125,7 @@ describe("an instance that carries runs", () => {
     };
     const first = await world.begun();
     const runId = await started(first);
-    await asks(first, { type: "abort", runId, by: alice, reason: "enough" });
+    await expectAccepted(first, { type: "abort", runId, by: alice, reason: "enough" });
     expect(signal?.aborted).toBe(true);
     // Only the sweep of the open runs is left.
     expect(world.time.pending()).toBe(1);
@@ -195,14 +195,14 @@ describe("a cluster that leaves the configuration and comes back", () => {
     const [name = "", cluster] = [...world.clusters][0] ?? [];
     world.clusters.clear();
     await world.time.advance(10 * SECOND);
-    const asked = world.asked.length;
+    const requestCount = world.asked.length;
     await world.time.advance(10 * SECOND);
-    expect(world.asked).toHaveLength(asked);
+    expect(world.asked).toHaveLength(requestCount);
 
     if (cluster !== undefined) world.clusters.set(name, cluster);
     await world.time.advance(10 * SECOND);
 
-    expect(world.asked.length).toBeGreaterThan(asked);
+    expect(world.asked.length).toBeGreaterThan(requestCount);
     expect(await standOf(first, runId)).toBe("waiting");
     expect(world.logged.filter((line) => line.includes("not configured any more"))).toHaveLength(1);
   });
@@ -231,7 +231,7 @@ describe("an instance that is stopped", () => {
     expect(world.time.pending()).toBe(0);
   });
 
-  it("waits for a call that is under way, does not abort it, and records its answer", async () => {
+  it("waits for a call that is under way, does not abort it, and records its response", async () => {
     const world = createWorld();
     const call = Promise.withResolvers<Record<string, never>>();
     let signal: AbortSignal | undefined;
@@ -259,7 +259,7 @@ describe("an instance that is stopped", () => {
     const first = await world.begun();
     const runId = await started(first);
     await approved(first, runId);
-    await asks(first, { type: "abort", runId, by: alice, reason: "enough" });
+    await expectAccepted(first, { type: "abort", runId, by: alice, reason: "enough" });
     let stopped = false;
     const stopping = first.service.stop().then(() => (stopped = true));
     await settled();
@@ -280,7 +280,7 @@ describe("an instance that is stopped", () => {
 });
 
 describe("a store that fails", () => {
-  it("gets a call's answer again and again until it takes it, and the call is made once", async () => {
+  it("gets a call's response again and again until it takes it, and the call is made once", async () => {
     const world = createWorld();
     const { runs, fail } = failing(world.store.runs);
     const first = await world.begun(1, runs);
@@ -404,11 +404,11 @@ describe("instances side by side", () => {
     await world.time.advance(2 * SECOND);
     expect(notified).toEqual([]);
     const vote = { type: "approve", runId, gateId: "remove.1", by: bob, phrase: "prod" } as const;
-    await asks(world.instance(2), vote);
+    await expectAccepted(world.instance(2), vote);
     await world.time.advance(2 * SECOND);
     expect(notified).toEqual([runId]);
     end();
-    await asks(first, { type: "abort", runId, by: alice, reason: "enough" });
+    await expectAccepted(first, { type: "abort", runId, by: alice, reason: "enough" });
     expect(notified).toEqual([runId]);
   });
 });
@@ -422,7 +422,7 @@ describe("an instance that never began", () => {
     expect(world.asked).toEqual([]);
     expect(world.time.pending()).toBe(0);
     expect(await standOf(terminal, runId)).toBe("locking");
-    await asks(terminal, { type: "abort", runId, by: alice, reason: "enough" });
+    await expectAccepted(terminal, { type: "abort", runId, by: alice, reason: "enough" });
     expect(await standOf(terminal, runId)).toBe("aborted");
     await terminal.service.stop();
   });

@@ -127,29 +127,29 @@ const cases: readonly { name: string; effect: Effect; outside?: Partial<Outside>
 ];
 
 describe("carryOut", () => {
-  it.each(cases)("answers $name", async ({ effect, outside, answer }) => {
+  it.each(cases)("handles $name", async ({ effect, outside, answer }) => {
     expect(await carry(effect, outside)).toMatchObject({ ...answer, at: T0 });
   });
 
-  it("asks the cluster who it is before anything is planned, and a cluster that is another is an answer", async () => {
+  it("reads the cluster's identity before planning, and returns a mismatch as a result", async () => {
     const wrong = new FailureError({ reason: "wrong-cluster", message: "another cluster", retryable: false });
-    const asked: string[] = [];
+    const requests: string[] = [];
     const other = { ...cluster, identity: async () => await Promise.reject(wrong) } as VaultCluster;
-    expect(await carry(preconditions, {}, { cluster: other, asked })).toMatchObject({
+    expect(await carry(preconditions, {}, { cluster: other, asked: requests })).toMatchObject({
       outcome: { ok: false, failure: { reason: "wrong-cluster" } },
     });
-    expect(asked).toEqual([]);
+    expect(requests).toEqual([]);
   });
 
   it.each([
     { name: "an action", effect: perform },
     { name: "a check", effect: read },
   ])("begins nothing of $name when its time is over already", async ({ effect }) => {
-    const asked: string[] = [];
-    expect(await carry(effect, {}, { asked, signal: AbortSignal.abort() })).toMatchObject({
+    const requests: string[] = [];
+    expect(await carry(effect, {}, { asked: requests, signal: AbortSignal.abort() })).toMatchObject({
       outcome: { ok: false, failure: { reason: "aborted" } },
     });
-    expect(asked).toEqual([]);
+    expect(requests).toEqual([]);
   });
 
   it("passes the probe the time at which the call was about to be made", async () => {

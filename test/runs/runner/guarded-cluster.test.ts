@@ -14,7 +14,7 @@ function recording(sent: string[]): FakeServer {
 
 describe("guardCluster", () => {
   const world = (allowed: boolean) => {
-    const asked: string[] = [];
+    const requests: string[] = [];
     const sent: string[] = [];
     const node = fakeNode("vault-0", { leader: async () => leader({ isSelf: true }) }, recording(sent));
     const cluster = {
@@ -24,17 +24,17 @@ describe("guardCluster", () => {
       activeNode: async () => node,
     } as unknown as VaultCluster;
     const guarded = guardCluster(cluster, async () => {
-      asked.push("asked");
+      requests.push("asked");
       if (!allowed) throw new Error("the run was ended");
     });
-    return { guarded, asked, sent };
+    return { guarded, asked: requests, sent };
   };
 
   it.each([
     { name: "from the list", of: (cluster: VaultCluster) => cluster.nodes[0] },
     { name: "by name", of: (cluster: VaultCluster) => cluster.node("vault-0") },
     { name: "as the active one", of: async (cluster: VaultCluster) => await cluster.activeNode() },
-  ])("asks before a changing call of a node that was got $name, and sends nothing when told no", async ({ of }) => {
+  ])("authorizes a changing call of a node obtained $name, and sends nothing when refused", async ({ of }) => {
     const no = world(false);
     const node = await of(no.guarded);
     await expect(node?.change(peerRemoval("vault-2"))).rejects.toThrow("the run was ended");
@@ -44,14 +44,14 @@ describe("guardCluster", () => {
     expect(yes).toMatchObject({ asked: ["asked"], sent: ["sys/storage/raft/remove-peer"] });
   });
 
-  it("lets no method of a node send the token for actions without asking, but to ask what that token may do", async () => {
-    const operated = async (ask: () => Promise<void>): Promise<readonly string[]> => {
+  it("lets no method of a node send the token for actions unauthorized, except to read its capabilities", async () => {
+    const operated = async (authorize: () => Promise<void>): Promise<readonly string[]> => {
       const paths: string[] = [];
       const node = fakeNode("vault-0", {}, async ({ path, token }) => {
         if (token === "operate") paths.push(path);
         throw new Error("nobody answers");
       });
-      const [guarded = {}] = guardCluster(fakeClusterOf("prod", [node]), ask).nodes;
+      const [guarded = {}] = guardCluster(fakeClusterOf("prod", [node]), authorize).nodes;
       // Fits as an endpoint, as a change, as options and as a list of paths.
       const anything = Object.assign([], { method: "PUT", path: "any/path", token: "read" });
       for (const member of Object.values(guarded)) {
@@ -105,8 +105,8 @@ describe("guardCluster", () => {
   });
 
   it("leaves reads alone", async () => {
-    const { guarded, asked } = world(false);
+    const { guarded, asked: requests } = world(false);
     expect(await guarded.nodes[0]?.leader()).toEqual(leader({ isSelf: true }));
-    expect(asked).toEqual([]);
+    expect(requests).toEqual([]);
   });
 });

@@ -11,7 +11,7 @@ import { settled, T0 } from "./manual-time.ts";
 import {
   alice,
   approved,
-  asks,
+  expectAccepted,
   bob,
   cluster,
   createWorld,
@@ -49,20 +49,20 @@ describe("a cluster's lock", () => {
     await world.store.locks.acquire("prod", "another", 1);
     const runId = await started(first);
     expect(await standOf(first, runId)).toBe("locking");
-    await asks(first, { type: "skip", runId, step: "remove", by: alice, reason: "not now" });
+    await expectAccepted(first, { type: "skip", runId, step: "remove", by: alice, reason: "not now" });
     await world.store.locks.release("prod", "another");
     await world.store.locks.acquire("prod", runId, 2);
-    const answer = await first.service.ask({ type: "break-lock", runId, by: erin, reason: "it hangs" });
-    expect(answer).toMatchObject({ ok: false, code: "not-now" });
+    const response = await first.service.request({ type: "break-lock", runId, by: erin, reason: "it hangs" });
+    expect(response).toMatchObject({ ok: false, code: "not-now" });
     expect(await world.store.locks.list()).toEqual([]);
     await world.store.locks.acquire("prod", "another", 3);
-    expect((await first.service.ask({ type: "break-lock", runId, by: alice, reason: "r" })).ok).toBe(false);
+    expect((await first.service.request({ type: "break-lock", runId, by: alice, reason: "r" })).ok).toBe(false);
     expect(await world.store.locks.list()).toHaveLength(1);
   });
 });
 
 describe("whoever takes a lock away and is slow to give it back", () => {
-  it("does not take it from the run that has asked for it again meanwhile", async () => {
+  it("does not take it from the run that has requested it again meanwhile", async () => {
     const world = createWorld();
     const first = await world.begun();
     const runId = await started(first);
@@ -74,13 +74,15 @@ describe("whoever takes a lock away and is slow to give it back", () => {
         if (events.some(({ type }) => type === "LockLost")) await promise;
       },
     };
-    const answer = world.instance(2, slow).service.ask({ type: "break-lock", runId, by: erin, reason: "it hangs" });
+    const response = world
+      .instance(2, slow)
+      .service.request({ type: "break-lock", runId, by: erin, reason: "it hangs" });
     await settled();
     expect(await standOf(first, runId)).toBe("stuck");
-    await asks(first, { type: "retry", runId, step: "remove", by: alice });
+    await expectAccepted(first, { type: "retry", runId, step: "remove", by: alice });
     expect((await openRun(first, runId)).locked).toBe(true);
     resolve();
-    expect(await answer).toMatchObject({ ok: true });
+    expect(await response).toMatchObject({ ok: true });
     expect(await world.store.locks.list()).toMatchObject([{ cluster: "prod", runId }]);
   });
 });
@@ -103,7 +105,7 @@ describe("time that a timer does not see", () => {
     expect(await eventTypes(world, runId)).toContain("GateExpired");
   });
 
-  it("leaves a gate open when it jumps back, and asks the store no more than before", async () => {
+  it("leaves a gate open when it jumps back, and queries the store no more than before", async () => {
     const world = createWorld();
     const first = await world.begun();
     const runId = await started(first);
@@ -121,9 +123,9 @@ describe("many who write to a run at one moment", () => {
     const first = await world.begun();
     const runId = await started(first);
     const note = async (index: number, { service }: Instance) =>
-      await service.ask({ type: "note", runId, by: alice, text: `note ${index}` });
-    const answers = await Promise.all(Array.from({ length: 100 }, async (_, index) => await note(index, first)));
-    expect(answers.filter(({ ok }) => ok)).toHaveLength(100);
+      await service.request({ type: "note", runId, by: alice, text: `note ${index}` });
+    const responses = await Promise.all(Array.from({ length: 100 }, async (_, index) => await note(index, first)));
+    expect(responses.filter(({ ok }) => ok)).toHaveLength(100);
     expect((await openRun(first, runId)).notes).toHaveLength(100);
   });
 });
@@ -152,7 +154,7 @@ describe("an instance that cannot carry a run", () => {
     const runId = await started(first);
     world.outside.perform = async () => await new Promise(() => {});
     await approved(first, runId);
-    await asks(first, { type: "abort", runId, by: alice, reason: "stop" });
+    await expectAccepted(first, { type: "abort", runId, by: alice, reason: "stop" });
     const newer = createTimeline({
       store: world.store.runs,
       compile: () => {
@@ -217,13 +219,13 @@ describe("the token of a call", () => {
     const first = await world.begun();
     const runId = await started(first);
     const { list } = world.store.locks;
-    // The last thing that is asked before a call leaves: here people abort the run.
+    // The last check before a call is sent: here people abort the run.
     let isAborted = false;
     Object.assign(world.store.locks, {
       list: async () => {
         if (!isAborted) {
           isAborted = true;
-          await first.service.ask({ type: "abort", runId, by: alice, reason: "stop" });
+          await first.service.request({ type: "abort", runId, by: alice, reason: "stop" });
         }
         return await list();
       },

@@ -1,21 +1,21 @@
 import { describe, expect, it } from "@jest/globals";
 import { viewRun } from "../../../src/runs/engine/view.ts";
 import { settled } from "./manual-time.ts";
-import { alice, approved, asks, createWorld, eventTypes, openRun, standOf, started } from "./runner-world.ts";
+import { alice, approved, expectAccepted, createWorld, eventTypes, openRun, standOf, started } from "./runner-world.ts";
 
 /** A run whose call has begun, and goes on until the test ends it or its signal aborts. */
 async function calling({ isInterruptible = false } = {}) {
   const world = createWorld();
-  const answer = Promise.withResolvers<Record<string, never>>();
-  const call = { report: (_text: string): void => undefined, isAborted: false, end: () => answer.resolve({}) };
+  const response = Promise.withResolvers<Record<string, never>>();
+  const call = { report: (_text: string): void => undefined, isAborted: false, end: () => response.resolve({}) };
   world.outside.isInterruptible = isInterruptible;
   world.outside.perform = async (signal, progress) => {
     call.report = (text) => progress?.(text);
     signal.addEventListener("abort", () => {
       call.isAborted = true;
-      answer.reject(new Error("broken off"));
+      response.reject(new Error("broken off"));
     });
-    return await answer.promise;
+    return await response.promise;
   };
   const instance = await world.begun();
   const runId = await started(instance);
@@ -61,7 +61,7 @@ describe("the progress of a long call", () => {
     expect(await shown()).toBe("waiting for key shares");
   });
 
-  it("leaves nothing in the journal if the call is quick, or reports after its answer", async () => {
+  it("leaves nothing in the journal if the call is quick, or reports after its response", async () => {
     const { world, call, recorded } = await calling();
     call.report("1 MiB saved");
     call.end();
@@ -78,7 +78,7 @@ describe("a call that may be broken off", () => {
   it("ends when its run is aborted", async () => {
     const { world, instance, runId, call } = await calling({ isInterruptible: true });
 
-    await asks(instance, { type: "abort", runId, by: alice, reason: "not today" });
+    await expectAccepted(instance, { type: "abort", runId, by: alice, reason: "not today" });
     expect(call.isAborted).toBe(true);
     await world.time.advance(10_000);
 
@@ -97,7 +97,7 @@ describe("a call that may be broken off", () => {
   it("is the exception: any other call goes on when its run is aborted", async () => {
     const { instance, runId, call } = await calling();
 
-    await asks(instance, { type: "abort", runId, by: alice, reason: "not today" });
+    await expectAccepted(instance, { type: "abort", runId, by: alice, reason: "not today" });
 
     expect(call.isAborted).toBe(false);
   });

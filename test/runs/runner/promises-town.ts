@@ -34,13 +34,13 @@ const runbook = {
 
 /** How one process ends: at which of its crash points, and whether it only stands still and wakes again later. */
 export type Fate = { readonly point: number; readonly wakes: boolean };
-export type CallAnswer = "good" | "lost-done" | "lost-not-done" | "denied";
+export type CallOutcome = "good" | "lost-done" | "lost-not-done" | "denied";
 export type StoreMood = "well" | "fails" | "fails-after";
 
 /** What is given of a town. */
 export type TownPlan = {
   readonly fates: readonly Fate[];
-  readonly answers: readonly CallAnswer[];
+  readonly answers: readonly CallOutcome[];
   readonly probeKnows: boolean;
   readonly effect: "once" | "idempotent";
   /** How the store takes one operation after the other; it is well after the last. */
@@ -82,7 +82,7 @@ export type Town = {
 const MOST_READS = 6000;
 const down = new FailureError({ reason: "unreachable", retryable: true, message: "the store is down" });
 
-/** Creates a town; nothing happens in it until a replica is asked for. */
+/** Creates a deployment; nothing happens in it until a replica is requested. */
 // oxlint-disable-next-line max-lines-per-function -- one world whose parts share its state
 export function createTown(plan: TownPlan, fault: Fault = {}): Town {
   const time = createManualTime();
@@ -175,13 +175,13 @@ export function createTown(plan: TownPlan, fault: Fault = {}): Town {
         const made = await atLeaving({ truth: store.runs, locks: store.locks, now: clock.now(), holder, peer });
         await point();
         calls.push(made);
-        const answer = plan.answers[(calls.length - 1) % plan.answers.length] ?? "good";
-        if (answer === "good" || answer === "lost-done") removed.add(peer);
+        const outcome = plan.answers[(calls.length - 1) % plan.answers.length] ?? "good";
+        if (outcome === "good" || outcome === "lost-done") removed.add(peer);
         await point();
-        if (answer === "good") return;
+        if (outcome === "good") return;
         throw new FailureError({
-          reason: answer === "denied" ? "denied" : "timeout",
-          message: answer,
+          reason: outcome === "denied" ? "denied" : "timeout",
+          message: outcome,
           retryable: false,
         });
       },

@@ -11,7 +11,7 @@ import {
   eventsOf,
   person,
   runOf,
-  type CallAnswer,
+  type CallOutcome,
   type Fault,
   type StoreMood,
   type Town,
@@ -96,7 +96,7 @@ const life: fc.Arbitrary<Life> = fc.record({
     maxLength: 60,
   }),
   moves: fc.array(move, { minLength: 6, maxLength: 24 }),
-  answers: fc.array(fc.constantFrom<CallAnswer>("good", "lost-done", "lost-not-done", "denied"), {
+  answers: fc.array(fc.constantFrom<CallOutcome>("good", "lost-done", "lost-not-done", "denied"), {
     minLength: 1,
     maxLength: 4,
   }),
@@ -161,18 +161,18 @@ async function makeMove(given: Move, { service, runId, town }: Moving): Promise<
   if (runId === undefined) return;
   const run = await runOf(town.truth, runId);
   const gateId = run.status === "none" ? "" : (run.gates.at(-1)?.gate.id ?? "");
-  // A process that dies meanwhile never answers, so nobody waits for it; one whose store fails says so.
-  const ask = (request: RunRequest): void => void service.ask(request).catch(() => {});
-  if (type === "approve") return ask({ type, runId, gateId, by: given.by, phrase: given.phrase });
+  // A process that dies meanwhile never responds, so nobody waits for it; one whose store fails says so.
+  const send = (request: RunRequest): void => void service.request(request).catch(() => {});
+  if (type === "approve") return send({ type, runId, gateId, by: given.by, phrase: given.phrase });
   if (type === "agree") {
-    for (const by of [alice, bob, carol]) ask({ type: "approve", runId, gateId, by, phrase: "prod" });
+    for (const by of [alice, bob, carol]) send({ type: "approve", runId, gateId, by, phrase: "prod" });
     return;
   }
   const { request } = given;
   const by = request === "break-lock" ? erin : carol;
-  if (request === "reject") return ask({ type: request, runId, gateId, by, reason: "no" });
-  if (request === "abort" || request === "break-lock") return ask({ type: request, runId, by, reason: "why" });
-  ask({ type: request, runId, step: "remove", by, reason: "why" });
+  if (request === "reject") return send({ type: request, runId, gateId, by, reason: "no" });
+  if (request === "abort" || request === "break-lock") return send({ type: request, runId, by, reason: "why" });
+  send({ type: request, runId, step: "remove", by, reason: "why" });
 }
 
 /** The first promise that the town broke. */
@@ -235,8 +235,9 @@ async function wrongEnd({ truth, locks }: Town, runId: string): Promise<string |
   if (run.status === "none") return "a run is gone";
   if (run.status === "finished") return held?.runId === runId ? "a run that ended has the lock" : undefined;
   if (run.cancelling !== undefined) return "an abort does not end";
-  // Known and open: an admin's process that sleeps in the middle of giving a lock back takes it from the run that got it again meanwhile. Its
-  // calls ask the lock where it is kept (`wrongCalls` watches that), so that none leaves; people break the lock once more.
+  // Known and open: an admin's process that sleeps in the middle of giving a lock back takes it from the run that got
+  // it again meanwhile. Its calls check the lock in the store (`wrongCalls` watches that), so that none is sent; people
+  // break the lock once more.
   const wasBroken = (await eventsOf(truth, runId)).some(({ type }) => type === "LockLost");
   if (run.locked && held?.runId !== runId && !wasBroken) return "a run believes to have the lock";
   if (run.phase.name === "locking")

@@ -93,12 +93,14 @@ describe("the run service", () => {
     world.hang = false;
   });
 
-  it("lets one of a hundred identical clicks through and answers the others", async () => {
+  it("lets one of a hundred identical clicks through and responds to the others", async () => {
     const { service, world } = await begin();
     const runId = await toGate(service);
-    const answers = await Promise.all(Array.from({ length: 100 }, async () => await approve(service, runId, bob)));
-    expect(answers.filter(({ ok }) => ok)).toHaveLength(1);
-    expect(answers.filter((answer) => !answer.ok && answer.why.includes("has approved already"))).toHaveLength(99);
+    const responses = await Promise.all(Array.from({ length: 100 }, async () => await approve(service, runId, bob)));
+    expect(responses.filter(({ ok }) => ok)).toHaveLength(1);
+    expect(responses.filter((response) => !response.ok && response.why.includes("has approved already"))).toHaveLength(
+      99,
+    );
     expect(world.calls).toBe(0);
   });
 
@@ -113,7 +115,7 @@ describe("the run service", () => {
     expect(world.calls).toBe(0);
   });
 
-  it("probes instead of repeating when the call got no answer", async () => {
+  it("probes instead of repeating when the call got no response", async () => {
     const { service, world } = await begin({ answer: "lost" });
     const runId = await toGate(service);
     await approveBy(service, runId, bob, carol);
@@ -155,7 +157,9 @@ describe("the run service", () => {
     const runId = await toGate(service);
     await approveBy(service, runId, bob, carol);
     await until(service, runId, ({ run }) => phaseOf(run) === "attempted" && world.looking);
-    expect(await service.ask({ type: "abort", runId, by: carol, reason: "wrong node" })).toMatchObject({ ok: true });
+    expect(await service.request({ type: "abort", runId, by: carol, reason: "wrong node" })).toMatchObject({
+      ok: true,
+    });
     world.slow = false;
     await service.stop();
     expect(world.calls).toBe(0);
@@ -199,10 +203,12 @@ describe("the run service", () => {
       code: "secret",
     });
     const runId = await toGate(service);
-    expect(await service.ask({ type: "approve", runId, gateId: "remove.1", by: bob, phrase: token })).toMatchObject({
-      ok: false,
-    });
-    expect(await service.ask({ type: "abort", runId, by: bob, reason: share })).toMatchObject({
+    expect(await service.request({ type: "approve", runId, gateId: "remove.1", by: bob, phrase: token })).toMatchObject(
+      {
+        ok: false,
+      },
+    );
+    expect(await service.request({ type: "abort", runId, by: bob, reason: share })).toMatchObject({
       ok: false,
     });
     expect(JSON.stringify(await store.runs.read(runId))).not.toContain("canary");
@@ -215,7 +221,7 @@ describe("the run service", () => {
       why: 'there is no runbook "lost-pear"; did you mean "lost-peer"?',
       code: "no-such-runbook",
     });
-    expect(await service.ask({ type: "abort", runId: "R404", by: bob, reason: "x" })).toEqual({
+    expect(await service.request({ type: "abort", runId: "R404", by: bob, reason: "x" })).toEqual({
       ok: false,
       why: "there is no such run",
       code: "no-such-run",
@@ -322,19 +328,19 @@ const timers: Timers = {
 };
 
 async function toGate(service: RunningService): Promise<string> {
-  const answer = await service.start({
+  const response = await service.start({
     runbook: "lost-peer",
     inputs: { cluster: "prod" },
     by: alice,
     origin: { surface: "cli" },
   });
-  if (!answer.ok) throw new Error(answer.why);
-  await until(service, answer.runId, (loaded) => gateOf(loaded) !== undefined);
-  return answer.runId;
+  if (!response.ok) throw new Error(response.why);
+  await until(service, response.runId, (loaded) => gateOf(loaded) !== undefined);
+  return response.runId;
 }
 
 async function approve(service: RunningService, runId: string, by: Actor) {
-  return await service.ask({ type: "approve", runId, gateId: "remove.1", by, phrase: "prod" });
+  return await service.request({ type: "approve", runId, gateId: "remove.1", by, phrase: "prod" });
 }
 
 async function approveBy(service: RunningService, runId: string, ...people: readonly Actor[]): Promise<void> {

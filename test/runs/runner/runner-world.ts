@@ -159,9 +159,9 @@ export function createWorld(runbook: Runbook = runbookOf(REMOVE, ABSENT)): World
   const alive = new Set([1, 2]);
   const store = createMemoryStore({ machine: { host: "host", processExists: (pid) => alive.has(pid) } });
   const outside = goodOutside();
-  const asked: string[] = [];
+  const requests: string[] = [];
   const logged: string[] = [];
-  const registries = registriesOf(outside, (what) => asked.push(what));
+  const registries = registriesOf(outside, (what) => requests.push(what));
   const logger = recordingLogger(logged);
   const clusters = new Map([["prod", cluster]]);
   const instance = (pid = 1, runs = store.runs): Instance => {
@@ -191,7 +191,7 @@ export function createWorld(runbook: Runbook = runbookOf(REMOVE, ABSENT)): World
     await settled();
     return made;
   };
-  return { time, store, outside, asked, logged, alive, clusters, instance, begun };
+  return { time, store, outside, asked: requests, logged, alive, clusters, instance, begun };
 }
 
 function recordingLogger(logged: string[]): Logger {
@@ -201,28 +201,28 @@ function recordingLogger(logged: string[]): Logger {
 
 /** Starts the runbook as alice; gives the run's id once everything that needs no time has happened. */
 export async function started({ service }: Instance): Promise<string> {
-  const answer = await service.start({
+  const response = await service.start({
     runbook: "lost-peer",
     inputs: { cluster: "prod" },
     by: alice,
     origin: { surface: "cli" },
   });
-  if (!answer.ok) throw new Error(answer.why);
+  if (!response.ok) throw new Error(response.why);
   await settled();
-  return answer.runId;
+  return response.runId;
 }
 
-/** Sends an answer that must be taken. */
-export async function asks({ service }: Instance, request: RunRequest): Promise<void> {
-  const answer = await service.ask(request);
-  if (!answer.ok) throw new Error(answer.why);
+/** Sends a request that must be accepted. */
+export async function expectAccepted({ service }: Instance, request: RunRequest): Promise<void> {
+  const response = await service.request(request);
+  if (!response.ok) throw new Error(response.why);
   await settled();
 }
 
 /** bob and carol approve the first gate of the removal. */
 export async function approved(instance: Instance, runId: string): Promise<void> {
   for (const by of [bob, carol])
-    await asks(instance, { type: "approve", runId, gateId: "remove.1", by, phrase: "prod" });
+    await expectAccepted(instance, { type: "approve", runId, gateId: "remove.1", by, phrase: "prod" });
 }
 
 /** The run's phase, or how it ended. */

@@ -10,7 +10,7 @@ import {
 import { createScheduleMemory } from "../../../src/runs/store/schedule-memory.ts";
 import { recordingLogger } from "../../app/recording-logger.ts";
 import { settled } from "./manual-time.ts";
-import { alice, asks, createWorld, openRun, standOf, started, type Instance } from "./runner-world.ts";
+import { alice, expectAccepted, createWorld, openRun, standOf, started, type Instance } from "./runner-world.ts";
 
 const MINUTE = 60_000;
 const DAY = 24 * 60 * MINUTE;
@@ -115,7 +115,7 @@ describe("a schedule", () => {
       "The start that was due at 2023-11-15T23:00:00Z was skipped, because this run is still open.",
     );
 
-    await asks(instance, { type: "abort", runId: runAt(FIRST), by: alice, reason: "not today" });
+    await expectAccepted(instance, { type: "abort", runId: runAt(FIRST), by: alice, reason: "not today" });
     await keep();
     expect(await runIds()).toHaveLength(1);
     await goTo(FIRST + 2 * DAY);
@@ -165,7 +165,12 @@ describe("a run whose gate expired while it holds the cluster's lock", () => {
     const { instance, deps, keep, goTo } = await scheduledWorld();
     await goTo(FIRST);
     await keep();
-    await asks(instance, { type: "assign", runId: runAt(FIRST), by: alice, to: { id: "alice", name: "alice" } });
+    await expectAccepted(instance, {
+      type: "assign",
+      runId: runAt(FIRST),
+      by: alice,
+      to: { id: "alice", name: "alice" },
+    });
     await goTo(FIRST + DAY);
     await abortUnattended(deps);
     expect(await standOf(instance, runAt(FIRST))).toBe("stuck");

@@ -6,7 +6,7 @@ import { ConcurrencyError } from "../../../src/runs/engine/concurrency-error.ts"
 import type { Program } from "../../../src/runs/engine/program.ts";
 import { compileProgram } from "../../../src/runs/runner/compile-program.ts";
 import type { RunStore } from "../../../src/runs/runner/ports.ts";
-import { answerOf, createTimeline, type Timeline } from "../../../src/runs/runner/timeline.ts";
+import { toRunResponse, createTimeline, type Timeline } from "../../../src/runs/runner/timeline.ts";
 import { createMemoryStore } from "../../../src/runs/store/sqlite/open.ts";
 import { T0 } from "./manual-time.ts";
 import { alice, bob, carol, goodOutside, registriesOf, runbookOf } from "./runner-world.ts";
@@ -63,7 +63,7 @@ describe("createTimeline", () => {
     expect(await store.read("R1")).toHaveLength(3);
   });
 
-  it("appends nothing for a late answer", async () => {
+  it("appends nothing for a late result", async () => {
     await timeline.dispatch("R1", start("R1"));
     expect(await timeline.dispatch("R1", { type: "tick", at: T0 + 1 })).toEqual({ ok: true, appended: 0 });
   });
@@ -94,8 +94,11 @@ describe("createTimeline", () => {
 
   it("lets exactly one of two confirm when both come at once", async () => {
     await timeline.dispatch("R1", start("R1"));
-    const answers = await Promise.all([timeline.dispatch("R1", confirm(bob)), timeline.dispatch("R1", confirm(carol))]);
-    expect(answers.filter(({ ok }) => ok)).toHaveLength(1);
+    const responses = await Promise.all([
+      timeline.dispatch("R1", confirm(bob)),
+      timeline.dispatch("R1", confirm(carol)),
+    ]);
+    expect(responses.filter(({ ok }) => ok)).toHaveLength(1);
   });
 
   it("gives up after 20 lost races instead of trying for ever", async () => {
@@ -195,7 +198,7 @@ describe("what a timeline remembers", () => {
     expect(await watched.load("R1")).toBeUndefined();
   });
 
-  it("forgets a run that has ended, and of too many open ones those that were not asked for", async () => {
+  it("forgets a run that has ended, and of too many open ones those that were not requested", async () => {
     const { counting, reads } = countEvents(store);
     const watched = createTimeline({ store: counting, compile });
     await timeline.dispatch("ended", start("ended"));
@@ -214,10 +217,10 @@ describe("what a timeline remembers", () => {
   });
 });
 
-describe("answerOf", () => {
+describe("toRunResponse", () => {
   it("gives a person the run's id or the reason", () => {
-    expect(answerOf("R1", { ok: true, appended: 2 })).toEqual({ ok: true, runId: "R1" });
-    expect(answerOf("R1", { ok: false, why: "closed", code: "closed" })).toEqual({
+    expect(toRunResponse("R1", { ok: true, appended: 2 })).toEqual({ ok: true, runId: "R1" });
+    expect(toRunResponse("R1", { ok: false, why: "closed", code: "closed" })).toEqual({
       ok: false,
       why: "closed",
       code: "closed",

@@ -11,8 +11,8 @@ import { ABSENT, alice, bob, carol, goodOutside, REMOVE, runbookOf } from "./run
 import { createReplica, type RunParts } from "./two-replicas.ts";
 
 /*
- * R3: a hundred identical clicks at one moment, half of them on each of two replicas. One of them happens; every other is answered, and says
- * why nothing happened.
+ * R3: a hundred identical clicks at one moment, half of them on each of two replicas. One of them happens; every other
+ * gets a response that says why nothing happened.
  */
 jest.setTimeout(120_000);
 
@@ -36,7 +36,7 @@ type Town = {
   readonly request: (request: RunRequest) => Promise<void>;
   /** Resolves when the call has left: an abort before that ends the run without it. */
   readonly callLeft: Promise<void>;
-  /** Lets the call answer. */
+  /** Lets the call return. */
   readonly answerCall: () => void;
 };
 
@@ -44,7 +44,7 @@ type Stores = readonly [RunParts, RunParts];
 
 async function withTown(stores: Stores, work: (town: Town, runId: string) => Promise<void>): Promise<void> {
   const outside = goodOutside();
-  const { promise, resolve: answerCall } = Promise.withResolvers<void>();
+  const { promise, resolve: finishCall } = Promise.withResolvers<void>();
   const { promise: callLeft, resolve: leave } = Promise.withResolvers<void>();
   const { perform } = outside;
   outside.perform = async (signal) => {
@@ -67,10 +67,10 @@ async function withTown(stores: Stores, work: (town: Town, runId: string) => Pro
     });
     if (!started.ok) throw new Error(started.why);
     const { runId } = started;
-    await work(townOf(stores[0], { left, right, runId, callLeft, answerCall }), runId);
+    await work(townOf(stores[0], { left, right, runId, callLeft, answerCall: finishCall }), runId);
     expect(await stores[0].runs.verify(runId)).toBeUndefined();
   } finally {
-    answerCall();
+    finishCall();
     await left.stop();
     await right.stop();
   }
@@ -82,20 +82,20 @@ type Parts = Pick<Town, "callLeft" | "answerCall"> & {
   readonly runId: string;
 };
 
-function townOf({ runs }: RunParts, { left, right, runId, callLeft, answerCall }: Parts): Town {
+function townOf({ runs }: RunParts, { left, right, runId, callLeft, answerCall: finishCall }: Parts): Town {
   const count = async (type: RunEvent["type"]) =>
     (await runs.read(runId)).filter(({ event }) => event.type === type).length;
   return {
     callLeft,
-    answerCall,
+    answerCall: finishCall,
     click: async (request, event) => {
       const before = await count(event);
-      const answers = await Promise.all(
-        Array.from({ length: CLICKS }, async (_, index) => await (index % 2 === 0 ? left : right).ask(request)),
+      const responses = await Promise.all(
+        Array.from({ length: CLICKS }, async (_, index) => await (index % 2 === 0 ? left : right).request(request)),
       );
-      const codes = answers.flatMap((answer) => (answer.ok ? [] : [answer.code]));
+      const codes = responses.flatMap((response) => (response.ok ? [] : [response.code]));
       return {
-        happened: answers.filter(({ ok }) => ok).length,
+        happened: responses.filter(({ ok }) => ok).length,
         events: (await count(event)) - before,
         codes: [...new Set(codes)].sort(),
       };
@@ -107,8 +107,8 @@ function townOf({ runs }: RunParts, { left, right, runId, callLeft, answerCall }
       });
     },
     request: async (request) => {
-      const answer = await right.ask(request);
-      if (!answer.ok) throw new Error(answer.why);
+      const response = await right.request(request);
+      if (!response.ok) throw new Error(response.why);
     },
   };
 }
@@ -116,7 +116,7 @@ function townOf({ runs }: RunParts, { left, right, runId, callLeft, answerCall }
 const once = (...codes: readonly string[]): ClickResults => ({ happened: 1, events: 1, codes });
 
 async function clickEverything(stores: Stores): Promise<void> {
-  await withTown(stores, async ({ click, until, request, callLeft, answerCall }, runId) => {
+  await withTown(stores, async ({ click, until, request, callLeft, answerCall: finishCall }, runId) => {
     const gate = (name: string) => ({ runId, gateId: `remove.${name}` });
     const retry = { type: "retry", runId, step: "remove", by: alice } as const;
     const yes = (name: string, by: typeof bob) => ({ type: "approve", ...gate(name), by, phrase: "prod" }) as const;
@@ -149,7 +149,7 @@ async function clickEverything(stores: Stores): Promise<void> {
     expect(await click(yes("3", carol), "GateAgreed")).toEqual(once("closed"));
     await callLeft;
     expect(await click({ type: "abort", runId, by: alice, reason: "stop" }, "CancelBegun")).toEqual(once("not-now"));
-    answerCall();
+    finishCall();
     await waitFor("the end", async () =>
       (await stores[0].runs.list({ open: true, limit: 1 })).length === 0 ? true : undefined,
     );

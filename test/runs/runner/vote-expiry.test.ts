@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { viewRun } from "../../../src/runs/engine/view.ts";
-import { asks, bob, createWorld, openRun, standOf, started } from "./runner-world.ts";
+import { expectAccepted, bob, createWorld, openRun, standOf, started } from "./runner-world.ts";
 
 const MINUTE = 60_000;
 
@@ -10,7 +10,7 @@ describe("an instance whose run waits for a second approval", () => {
     const instance = await world.begun();
     const runId = await started(instance);
     const approvedBy = async () => viewRun(await openRun(instance, runId)).gate?.approvedBy;
-    await asks(instance, { type: "approve", runId, gateId: "remove.1", by: bob, phrase: "prod" });
+    await expectAccepted(instance, { type: "approve", runId, gateId: "remove.1", by: bob, phrase: "prod" });
 
     await world.time.advance(10 * MINUTE - 1);
     expect(await approvedBy()).toEqual(["bob"]);

@@ -19,7 +19,7 @@ export function clusterLocksContract(open: () => Store | Promise<Store>): void {
       expect(await locks.acquire("prod", "R2", 200)).toEqual({ runId: "R1", since: 100 });
     });
 
-    it("are kept, with their time, by a run that asks again", async () => {
+    it("are kept, with their time, by a run that acquires them again", async () => {
       await locks.acquire("prod", "R1", 100);
       expect(await locks.acquire("prod", "R1", 200)).toEqual({ runId: "R1", since: 100 });
     });
@@ -49,9 +49,9 @@ export function clusterLocksContract(open: () => Store | Promise<Store>): void {
 
     it("have one holder when twenty runs want one at once, and all get the same result", async () => {
       const runs = Array.from({ length: 20 }, (_, index) => `R${index}`);
-      const answers = await Promise.all(runs.map(async (run, index) => await locks.acquire("prod", run, index)));
-      expect(new Set(answers.map(({ runId }) => runId)).size).toBe(1);
-      expect(await locks.list()).toEqual([{ cluster: "prod", ...answers[0] }]);
+      const results = await Promise.all(runs.map(async (run, index) => await locks.acquire("prod", run, index)));
+      expect(new Set(results.map(({ runId }) => runId)).size).toBe(1);
+      expect(await locks.list()).toEqual([{ cluster: "prod", ...results[0] }]);
     });
 
     it("are given back when their run ends, with its last event", async () => {

@@ -29,12 +29,12 @@ export function inboxContract(open: () => Store | Promise<Store>): void {
       expect(await first("click-1", NOW + 1)).toBe(false);
     });
 
-    it("has one first, when many ask at once", async () => {
-      const answers = await Promise.all(Array.from({ length: 20 }, async () => await first("click-1")));
-      expect(answers.filter(Boolean)).toHaveLength(1);
+    it("has one first, when many try at once", async () => {
+      const results = await Promise.all(Array.from({ length: 20 }, async () => await first("click-1")));
+      expect(results.filter(Boolean)).toHaveLength(1);
     });
 
-    it("forgets an id an hour after it was taken, and not an hour after it was asked for", async () => {
+    it("forgets an id an hour after it was taken, and not an hour after it was queried", async () => {
       expect(await first("click-1")).toBe(true);
       expect(await first("click-1", NOW + HOUR_MS - 1)).toBe(false);
       expect(await first("click-1", NOW + HOUR_MS)).toBe(true);

@@ -139,7 +139,7 @@ export function operatingContract({ released, empty }: Stores): void {
     expect(await expectReleasedContent(source)).toMatchObject(AT_GATE);
   });
 
-  it("prunes only when asked, and previews it", async () => {
+  it("prunes only on request, and previews it", async () => {
     await using store = await open(source);
     for (const id of ["R2", "R3"]) await store.runs.append(id, 0, [finished()], ended());
     const left = async () => (await store.runs.list({ limit: 9 })).map(({ id }) => id);

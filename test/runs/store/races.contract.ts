@@ -95,8 +95,8 @@ export function racesContract({ make, open, elapse }: SharedStore): void {
     const racers = await startReady("take-racing", await make(), ["left", "right"]);
     for (let click = 0; click < APPENDS; click += 1) {
       for (const { send } of racers) send(`click-${click}`);
-      const answers = await Promise.all(racers.map(async ({ next }) => await next()));
-      expect(new Set(answers)).toEqual(new Set(["first", "taken"]));
+      const results = await Promise.all(racers.map(async ({ next }) => await next()));
+      expect(new Set(results)).toEqual(new Set(["first", "taken"]));
     }
   });
 
@@ -107,9 +107,9 @@ export function racesContract({ make, open, elapse }: SharedStore): void {
     const winners: string[] = [];
     for (let expected = 0; expected < APPENDS; expected++) {
       for (const { send } of racers) send(expected);
-      const answers = await Promise.all(racers.map(async ({ next }) => await next()));
-      expect(new Set(answers)).toEqual(new Set(["won", "lost"]));
-      winners.push(names[answers.indexOf("won")] ?? "");
+      const results = await Promise.all(racers.map(async ({ next }) => await next()));
+      expect(new Set(results)).toEqual(new Set(["won", "lost"]));
+      winners.push(names[results.indexOf("won")] ?? "");
     }
     await Promise.all(racers.map(async ({ end }) => await end()));
     const store = await open(place);
@@ -124,8 +124,8 @@ export function racesContract({ make, open, elapse }: SharedStore): void {
     const racers = await startReady("lock-racing", place, ["left", "right"]);
     for (let round = 1; round <= LOCKS; round++) {
       for (const { send } of racers) send(round * HOUR_MS);
-      const answers = await Promise.all(racers.map(async ({ next }) => await next()));
-      expect(new Set(answers)).toEqual(new Set([String(round), "refused"]));
+      const results = await Promise.all(racers.map(async ({ next }) => await next()));
+      expect(new Set(results)).toEqual(new Set([String(round), "refused"]));
       await elapse(place, HOUR_MS);
     }
   });

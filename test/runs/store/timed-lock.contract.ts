@@ -21,7 +21,7 @@ export function timedLockContract(open: () => Store | Promise<Store>, elapse: El
     });
     afterEach(async () => await store.close());
 
-    /** Goes on to a minute; by then, whoever asks takes the lock for an hour. */
+    /** Advances to a minute; a caller at that time takes the lock for an hour. */
     const at = async (next: number): Promise<LockTime> => {
       await elapse((next - minute) * MINUTE_MS);
       minute = next;

@@ -17,7 +17,7 @@ const FILTERS: readonly Omit<RunFilter, "limit">[] = [
   { cluster: "prod", runbook: "sealed-node" },
 ];
 
-/** Asks a store for everything that it can do; throws when it can do something that is not asked for here. */
+/** Calls every method of a store; throws if it has one that is not called here. */
 export async function useEverything(store: Store): Promise<void> {
   const unused = new Set(
     Object.entries(store).flatMap(([part, of]) => Object.keys(of).map((name) => `${part}.${name}`)),

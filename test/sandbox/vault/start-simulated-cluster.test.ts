@@ -98,15 +98,15 @@ describe("leadership", () => {
     expect(world.cluster.leader()).toBe("vault-2");
   });
 
-  it("is lost by a frozen leader, which answers what it was asked when it is thawed", async () => {
+  it("is lost by a frozen leader, which responds to pending requests when it is thawed", async () => {
     await using world = await start();
     world.cluster.freeze("vault-0");
     expect(world.cluster.leader()).toBe("vault-1");
 
-    const answer = get(world, "vault-0", "sys/leader");
+    const response = get(world, "vault-0", "sys/leader");
     world.cluster.thaw("vault-0");
 
-    expect(await answer).toMatchObject({
+    expect(await response).toMatchObject({
       status: 200,
       body: { is_self: false, leader_address: addressOf(world, "vault-1") },
     });
@@ -229,7 +229,7 @@ describe("membership", () => {
 describe("HashiCorp's Vault", () => {
   it("has keys in sys/health that OpenBao has not, and 474 for a standby that misses its leader for 10 s", async () => {
     await using world = await start({ product: "vault", electionMs: 2000 });
-    const health = async (): Promise<Answer> => await get(world, "vault-1", "sys/health");
+    const health = async (): Promise<NodeResponse> => await get(world, "vault-1", "sys/health");
     expect(await health()).toMatchObject({
       status: 429,
       body: { performance_standby: false, removed_from_cluster: false, ha_connection_healthy: true },
@@ -312,14 +312,14 @@ describe("what it does not know", () => {
     { method: "GET", path: "sys/nonsense", status: 404, error: "1 error occurred:\n\t* unsupported path\n\n" },
     { method: "GET", path: "sys/leases/count", status: 404, error: undefined },
     { method: "POST", path: "sys/storage/raft/remove-peer", status: 400, error: "no server id provided" },
-  ])("answers $method $path as Vault does", async ({ method, path, status, error }) => {
+  ])("handles $method $path as Vault does", async ({ method, path, status, error }) => {
     await using world = await start();
     const errors = error === undefined ? [] : [error];
     const body = method === "GET" ? undefined : {};
     expect(await call(world, "vault-0", method, path, body)).toMatchObject({ status, body: { errors } });
   });
 
-  it("answers 405 to a verb that sys/health does not take, and 400 to another format of the metrics", async () => {
+  it("responds with 405 to a verb that sys/health does not take, and 400 to another format of the metrics", async () => {
     await using world = await start();
     expect(await call(world, "vault-0", "DELETE", "sys/health")).toMatchObject({ status: 405 });
     expect(await get(world, "vault-0", "sys/metrics?format=json")).toMatchObject({
@@ -330,7 +330,7 @@ describe("what it does not know", () => {
 });
 
 describe("faults", () => {
-  it("drops the answer after the effect, and before it", async () => {
+  it("drops the response after the effect, and before it", async () => {
     await using world = await start();
     const members = async (): Promise<number> =>
       (await get(world, "vault-0", "sys/storage/raft/configuration")).body.data.config.servers.length;
@@ -389,7 +389,7 @@ describe("faults", () => {
     );
   });
 
-  it("answers late when told to, and at once again after", async () => {
+  it("responds late while a latency is set, and at once afterwards", async () => {
     await using world = await start();
     world.cluster.setLatency(3_600_000);
     const address = `${addressOf(world, "vault-0")}/v1/sys/health`;
@@ -402,7 +402,7 @@ describe("faults", () => {
 type World = AsyncDisposable & { readonly cluster: SimulatedCluster; readonly pass: (milliseconds: number) => void };
 
 // oxlint-disable-next-line typescript/no-explicit-any -- the tests look into answers of many shapes.
-type Answer = { readonly status: number; readonly location: string | undefined; readonly body: any };
+type NodeResponse = { readonly status: number; readonly location: string | undefined; readonly body: any };
 
 async function start(options: Partial<SimulationOptions> = {}): Promise<World> {
   let now = START;
@@ -423,7 +423,7 @@ async function call(
   path: string,
   body?: unknown,
   token = cluster.rootToken,
-): Promise<Answer> {
+): Promise<NodeResponse> {
   const response = await fetch(`${addressOf({ cluster }, node)}/v1/${path}`, {
     method,
     redirect: "manual",
@@ -439,11 +439,11 @@ async function call(
   };
 }
 
-async function get(world: World, node: string, path: string): Promise<Answer> {
+async function get(world: World, node: string, path: string): Promise<NodeResponse> {
   return await call(world, node, "GET", path);
 }
 
-async function give(world: World, node: string, key: string): Promise<Answer> {
+async function give(world: World, node: string, key: string): Promise<NodeResponse> {
   return await call(world, node, "PUT", "sys/unseal", { key });
 }
 

@@ -189,7 +189,7 @@ describe("the form of a typed gate", () => {
   });
 });
 
-describe("a button that asks the run service at once", () => {
+describe("a button that calls the run service at once", () => {
   const cases: readonly { name: string; action: string; value: string; events: readonly RunEvent[]; asks: object }[] = [
     {
       name: "approve, bound to the plan that was shown",

@@ -11,10 +11,10 @@ const catalogOf =
     new Map(all.map((held) => [held.id, { runbook: held }] as const));
 
 describe("the runbooks that an alert's card offers", () => {
-  it("are the one that answers it, and the others that list one of its alerts", () => {
+  it("are the one that matches it, and the others that list one of its alerts", () => {
     const catalog = catalogOf(more("kms-gone", ["VaultNodeSealed"]), runbook, more("leases", ["VaultLeases"]));
     expect(offeredRunbooks(fakeBot({ catalog }), alertGroup())).toEqual({
-      runbook: { id: "sealed-node", title: "A node is sealed", asks: false },
+      runbook: { id: "sealed-node", title: "A node is sealed", needsInputs: false },
       others: [{ id: "kms-gone", title: "kms-gone" }],
     });
   });
@@ -23,7 +23,7 @@ describe("the runbooks that an alert's card offers", () => {
     { name: "the alert names it", broken: { id: "sealed-node", alerts: [] }, labels: { runbook: "sealed-node" } },
     { name: "it lists the alert", broken: { id: "own", alerts: ["VaultNodeSealed"] }, labels: {} },
     { name: "the whole folder cannot be read", broken: { id: undefined, alerts: [] }, labels: {} },
-  ])("are none, with the reason, when the one that should answer is broken: $name", ({ broken, labels }) => {
+  ])("are none, with the reason, when the one that should match is broken: $name", ({ broken, labels }) => {
     const file = "own.yaml";
     const findings = [{ file, line: 7, column: 1, rule: "yaml-syntax", message: "it ends in the middle" }];
     const files = { isLoaded: () => true, broken: () => [{ ...broken, file, findings }] };
@@ -37,7 +37,7 @@ describe("the runbooks that an alert's card offers", () => {
     expect(offered.broken).toContain("own.yaml:7:1: it ends in the middle");
   });
 
-  it("come with a warning when the team's own, which would have answered, is broken", () => {
+  it("come with a warning when the team's own, which would have matched, is broken", () => {
     const findings = [{ file: "own.yaml", line: 7, column: 1, rule: "yaml-syntax", message: "it ends" }];
     const own = { id: "own", alerts: ["VaultNodeSealed"], file: "own.yaml", layer: 1, findings };
     const bot = fakeBot({ catalog: catalogOf(runbook) });
@@ -49,10 +49,10 @@ describe("the runbooks that an alert's card offers", () => {
     const own = { ...runbook, inputs: { destination: { type: "string", default: "nightly" } } } as const;
     const match = () => ({ runbook: runbook.id, inputs: {}, choices: { destination: ["nightly", "s3"] } });
     const bot = fakeBot({ match, catalog: catalogOf(own) });
-    expect(offeredRunbooks(bot, alertGroup()).runbook).toMatchObject({ asks: true });
+    expect(offeredRunbooks(bot, alertGroup()).runbook).toMatchObject({ needsInputs: true });
   });
 
-  it("include those that answer other alerts of the group", () => {
+  it("include those that match other alerts of the group", () => {
     const match = () => ({ runbook: runbook.id, inputs: {}, others: ["diagnose"] });
     const bot = fakeBot({ match, catalog: catalogOf(runbook, more("diagnose", [])) });
     expect(offeredRunbooks(bot, alertGroup()).others).toEqual([{ id: "diagnose", title: "diagnose" }]);
@@ -60,7 +60,7 @@ describe("the runbooks that an alert's card offers", () => {
 
   it("ask for what no label gives", () => {
     const match = () => ({ runbook: runbook.id, inputs: { cluster: "prod" } });
-    expect(offeredRunbooks(fakeBot({ match }), alertGroup()).runbook).toMatchObject({ asks: true });
+    expect(offeredRunbooks(fakeBot({ match }), alertGroup()).runbook).toMatchObject({ needsInputs: true });
   });
 
   it.each([

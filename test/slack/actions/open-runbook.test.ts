@@ -54,7 +54,7 @@ describe("opening the runbook of an alert", () => {
     expect(bot.refusals).toEqual([counted, counted]);
   });
 
-  it("says that no runbook answers it", async () => {
+  it("says that no runbook matches it", async () => {
     const bot = fakeBot({ match: () => undefined });
     await bot.alerts.put(alertGroup());
     expect(await openRunbook(bot, bot.click(VALUE))).toContain("No runbook matches this alert.");

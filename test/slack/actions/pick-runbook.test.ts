@@ -19,7 +19,7 @@ const click = (change: Partial<Click>): Click => ({
 });
 
 describe("a runbook that somebody picks", () => {
-  it("opens as a form at once, before anybody asks who picked it, and starts nothing", async () => {
+  it("opens as a form at once, before the user is identified, and starts nothing", async () => {
     const bot = fakeBot();
     expect(await pickRunbook(bot, click({ value: runbook.id }))).toBeUndefined();
     expect(bot.order).toEqual(["open", "identify", "update"]);

@@ -32,7 +32,7 @@ const PHASES: readonly (readonly RunEvent[])[] = [
 
 describe("every button that a message has", () => {
   it.each(PHASES.map((events) => ({ phase: events.at(-1)?.type, events })))(
-    "is answered, in a run after $phase",
+    "is handled, in a run after $phase",
     ({ events }) => {
       const actions = draw([started("R1"), ...events]).messages.flatMap(actionsOf);
       expect(actions.length).toBeGreaterThan(1);
@@ -40,24 +40,27 @@ describe("every button that a message has", () => {
     },
   );
 
-  it.each([{ asks: true }, { asks: false }])("is answered, on an alert's card (asks: $asks)", ({ asks }) => {
-    const runbook = { id: "a", title: "a", asks };
-    const card = {
-      group: alertGroup(),
-      id: "x",
-      runbook,
-      others: [runbook],
-      runs: [],
-      externalUrl: "https://x.example",
-    };
-    const actions = actionsOf(alertCard(card));
-    expect(actions).toHaveLength(2);
-    for (const action of actions) expect(BUTTONS).toHaveProperty([unnumbered(action)]);
-  });
+  it.each([{ needsInputs: true }, { needsInputs: false }])(
+    "is handled, on an alert's card (needs inputs: $needsInputs)",
+    ({ needsInputs }) => {
+      const runbook = { id: "a", title: "a", needsInputs };
+      const card = {
+        group: alertGroup(),
+        id: "x",
+        runbook,
+        others: [runbook],
+        runs: [],
+        externalUrl: "https://x.example",
+      };
+      const actions = actionsOf(alertCard(card));
+      expect(actions).toHaveLength(2);
+      for (const action of actions) expect(BUTTONS).toHaveProperty([unnumbered(action)]);
+    },
+  );
 });
 
 describe("the registry of forms", () => {
-  it("answers every form that there is", () => {
+  it("handles every form", () => {
     expect(Object.keys(MODALS).toSorted()).toEqual(Object.values(VIEWS).toSorted());
   });
 

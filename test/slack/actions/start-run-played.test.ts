@@ -183,7 +183,7 @@ describe("the form that starts a runbook, played through the stand-in", () => {
     expect(JSON.stringify(world.slack.payloads())).not.toContain("Rotate the encryption key");
   });
 
-  it("opens something at once, however long it takes to find out who asks", async () => {
+  it("opens something at once, however long it takes to identify the user", async () => {
     const { promise: known, resolve } = Promise.withResolvers<undefined>();
     await using world = await openWorld({
       catalog: catalogOf(rotate),

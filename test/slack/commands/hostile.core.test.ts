@@ -119,21 +119,21 @@ const COMMANDS = [
 const FOREIGN_MARKUP = /<(?:!(?!date\^)|@|#(?!C0INCIDENTS)|https?:\/\/(?!sealwatch\.example))/u;
 
 describe("/vault with hostile text everywhere", () => {
-  it("gives answers that slack takes, that ping nobody, link nowhere else and repeat no secret", async () => {
+  it("gives replies that slack accepts, that ping nobody, link nowhere else and repeat no secret", async () => {
     await fc.assert(
       fc.asyncProperty(hostile, fc.constantFrom(1, 2, 20), async (text, count) => {
         const bot = botOf(text, count);
         for (const command of COMMANDS) {
-          const answer = await type(bot, command);
-          expect(answer).not.toMatch(FOREIGN_MARKUP);
-          expect(answer).not.toContain(SECRET);
+          const reply = await type(bot, command);
+          expect(reply).not.toMatch(FOREIGN_MARKUP);
+          expect(reply).not.toContain(SECRET);
         }
       }),
       { numRuns: 40 },
     );
   });
 
-  it("answers whatever is typed with something that slack takes, and starts nothing that nobody named", async () => {
+  it("replies to whatever is typed with something that slack accepts, and starts nothing that nobody named", async () => {
     const bot = botOf("prod", 2);
     bot.runs.answerStart = () => ({ ok: true, runId: "R7" });
     await fc.assert(
@@ -141,9 +141,9 @@ describe("/vault with hostile text everywhere", () => {
         fc.constantFrom("", "status ", "run ", "runbook ", "runbook nothing ", "backup ", "leases ", "runs "),
         hostile,
         async (command, text) => {
-          const answer = await type(bot, `${command}${text}`);
-          expect(answer).not.toMatch(FOREIGN_MARKUP);
-          expect(answer).not.toContain(SECRET);
+          const reply = await type(bot, `${command}${text}`);
+          expect(reply).not.toMatch(FOREIGN_MARKUP);
+          expect(reply).not.toContain(SECRET);
         },
       ),
       { numRuns: 150 },

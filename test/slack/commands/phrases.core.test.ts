@@ -139,13 +139,13 @@ function botWith(...problems: (typeof WELL)["problems"]): FakeBot {
   return bot;
 }
 
-const buttonsOf = (answer: string): string[] => [...(answer.match(/(?<="value":")[^"]+/gu) ?? [])];
+const buttonsOf = (reply: string): string[] => [...(reply.match(/(?<="value":")[^"]+/gu) ?? [])];
 
 /** The runbook that was started, whose form opened, or that has the first button of a search. */
 async function reached(text: string): Promise<string | undefined> {
   const bot = botWith();
-  const answer = await type(bot, text);
-  const [button] = answer.includes("There is no runbook") ? [] : buttonsOf(answer);
+  const reply = await type(bot, text);
+  const [button] = reply.includes("There is no runbook") ? [] : buttonsOf(reply);
   const form = JSON.parse(bot.views.at(-1)?.private_metadata ?? "{}") as { runbook?: string };
   return bot.runs.started[0]?.runbook ?? form.runbook ?? button?.split("?")[0];
 }

@@ -115,8 +115,8 @@ describe("the card of an alert", () => {
     const { runbook } = CARD;
     expect(actionsOf(alertCard(CARD))).toEqual([ACTIONS.openRunbook]);
     expect(textOf({})).toContain('"value":"alert:0123456789ab"');
-    const asks = runbook === undefined ? undefined : { ...runbook, asks: true };
-    expect(actionsOf(alertCard({ ...CARD, runbook: asks }))).toEqual([ACTIONS.openRunbookForm]);
+    const needingInputs = runbook === undefined ? undefined : { ...runbook, needsInputs: true };
+    expect(actionsOf(alertCard({ ...CARD, runbook: needingInputs }))).toEqual([ACTIONS.openRunbookForm]);
   });
 
   it("offers the other runbooks that list the alert too", () => {
@@ -129,14 +129,14 @@ describe("the card of an alert", () => {
     expect(text).toContain('"text":"Quorum is lost…"');
   });
 
-  it("says that no runbook answers it", () => {
+  it("says that no runbook matches it", () => {
     const text = textOf({ runbook: undefined });
     expect(text).toContain("there is no runbook for this alert");
     expect(text).not.toContain("nobody is on it");
     expect(actionsOf(alertCard({ ...CARD, runbook: undefined }))).toEqual([]);
   });
 
-  it("says why the runbook that should answer it cannot be started, and offers no button that would fail", () => {
+  it("says why the matching runbook cannot be started, and offers no button that would fail", () => {
     const card = { ...CARD, runbook: undefined, broken: "`sealed-node` cannot be started: `x.yaml:1:1: …`" };
     const text = JSON.stringify(alertCard(card));
     expect(text).toContain(":warning: `sealed-node` cannot be started");

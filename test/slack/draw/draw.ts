@@ -17,13 +17,13 @@ export const WAITS: ReminderSettings = {
 };
 
 /** A gate that mentions these people from the start. */
-export function asking(...ids: readonly string[]): Approvers {
+export function approversWithIds(...ids: readonly string[]): Approvers {
   return { first: ids, all: ids };
 }
 
 export const DRAW: RunContext = {
   externalUrl: "https://sealwatch.example",
-  approversOf: () => asking(),
+  approversOf: () => approversWithIds(),
   breakGlass: true,
   now: T0 + 4000,
   facts: undefined,

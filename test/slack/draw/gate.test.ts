@@ -3,7 +3,7 @@ import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import { ACTIONS } from "../../../src/slack/ids.ts";
 import { alice, bob, finished, gate, gateOpened, started, T0, TYPED } from "../timeline.ts";
 import { detailsOf } from "./details.ts";
-import { actionsOf, asking, messageOf, textOf } from "./draw.ts";
+import { actionsOf, approversWithIds, messageOf, textOf } from "./draw.ts";
 
 const GATE = "run:R1/gate:step_down.1";
 const open = [started("R1"), ...gateOpened()];
@@ -78,7 +78,7 @@ describe("an open gate says who must agree", () => {
   });
 
   it("and calls them: members and user groups, nothing else", () => {
-    const { text } = messageOf(GATE, open, { approversOf: () => asking("U0BOB", "S0APPROVERS", "!channel") });
+    const { text } = messageOf(GATE, open, { approversOf: () => approversWithIds("U0BOB", "S0APPROVERS", "!channel") });
     expect(text).toMatch(/^<!subteam\^S0APPROVERS> <@U0BOB> :lock: \*Approval needed:\*/u);
     expect(text).not.toContain("!channel");
   });
@@ -162,7 +162,7 @@ describe("a closed gate has no buttons and says who closed it, when and why", ()
   ];
 
   it.each(cases)("$name", ({ events, says }) => {
-    const message = messageOf(GATE, [...open, ...events], { approversOf: () => asking("U0BOB") });
+    const message = messageOf(GATE, [...open, ...events], { approversOf: () => approversWithIds("U0BOB") });
     expect(actionsOf(message)).toEqual([]);
     expect(message.text).not.toContain("<@U0BOB>");
     for (const part of says) expect(JSON.stringify(message)).toContain(part);

@@ -33,7 +33,7 @@ import {
   unknown,
 } from "../timeline.ts";
 import { SEALED, nodeView, problemView } from "../status-views.ts";
-import { asking, draw, loaded, MINUTE } from "./draw.ts";
+import { approversWithIds, draw, loaded, MINUTE } from "./draw.ts";
 import { expectHarmless, expectHarmlessView, hostile } from "./hostile.ts";
 
 const orX = (text: string): string => (text === "" ? "x" : text);
@@ -105,7 +105,7 @@ function context(foreign: string, steps: RunContext["steps"]): Partial<RunContex
       nodes: Array.from({ length: 30 }, () => node),
     },
     // What cannot be called is left out.
-    approversOf: () => asking(foreign),
+    approversOf: () => approversWithIds(foreign),
     memberOf: () => foreign,
     waits: {
       remindAfterMs: MINUTE,

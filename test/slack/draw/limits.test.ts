@@ -99,7 +99,7 @@ describe("making a message fit", () => {
     expect(JSON.stringify(fitted.blocks).length).toBeLessThanOrEqual(14_000);
   });
 
-  it("keeps every button of many, with all that it asks before it sends the click", () => {
+  it("keeps every button of many, with its whole confirmation dialog", () => {
     const confirm = { title: "Sure?", text: "y".repeat(300), yes: "Yes" };
     const rows = Array.from({ length: 12 }, (_, index) =>
       buttons(

@@ -23,7 +23,7 @@ import {
 import { actionsOf, draw, messageOf, textOf } from "./draw.ts";
 
 const GATE = "run:R1/gate:step_down.1";
-const ask = { action: ACTIONS };
+const ids = { action: ACTIONS };
 
 describe("what a run asks of people", () => {
   const cases: readonly { name: string; events: readonly RunEvent[]; key: string; says: string; offers: string[] }[] = [
@@ -32,49 +32,49 @@ describe("what a run asks of people", () => {
       events: manualBegun(),
       key: "run:R1/manual:unseal:1",
       says: "Do not paste key shares or tokens here.",
-      offers: [ask.action.manualDone, ask.action.help, ask.action.skip],
+      offers: [ids.action.manualDone, ids.action.help, ids.action.skip],
     },
     {
       name: "work by hand that is watched: no button, the run sees it itself",
       events: manualBegun("1 of 3 shares"),
       key: "run:R1/manual:unseal:1",
       says: "Continues by itself.",
-      offers: [ask.action.help, ask.action.skip],
+      offers: [ids.action.help, ids.action.skip],
     },
     {
       name: "a step that failed: again, without it, or not at all",
       events: stuck(),
       key: "run:R1/stuck:step_down:1",
       says: "trying again may help",
-      offers: [ask.action.retry, ask.action.help, ask.action.skip, ask.action.abort],
+      offers: [ids.action.retry, ids.action.help, ids.action.skip, ids.action.abort],
     },
     {
       name: "a call of which nobody knows what it did: again only through a form",
       events: unknown(),
       key: "run:R1/unknown:step_down:R1/step_down/1",
       says: "two nodes call themselves leader",
-      offers: [ask.action.markDone, ask.action.retryUnknown, ask.action.abort],
+      offers: [ids.action.markDone, ids.action.retryUnknown, ids.action.abort],
     },
     {
       name: "a question, with what may be answered",
       events: asked(),
       key: "run:R1/asking:step_down:1",
       says: '"text":"lit"',
-      offers: [`${ACTIONS.choose}#0`, `${ACTIONS.choose}#1`, ask.action.skip],
+      offers: [`${ACTIONS.choose}#0`, `${ACTIONS.choose}#1`, ids.action.skip],
     },
     {
       name: "a cluster that another run has, since when",
       events: lockedOut(),
       key: "run:R1/locked:step_down:R7",
       says: "Run `R7` has held the lock on `prod` since <!date^",
-      offers: [ask.action.skip, ask.action.abort],
+      offers: [ids.action.skip, ids.action.abort],
     },
     {
       name: "a call that is held back because the alert is resolved",
       events: held(),
       key: "run:R1/held:step_down:1.0",
       says: "The alert is resolved, so `vault.step-down` is on hold",
-      offers: [ask.action.reopen, ask.action.skip, ask.action.abort],
+      offers: [ids.action.reopen, ids.action.skip, ids.action.abort],
     },
   ];
 

@@ -16,7 +16,7 @@ async function wait(world: World, minutes: number): Promise<void> {
 const count = ({ slack }: World, key: string): number => slack.messages().filter(byKey(key)).length;
 
 describe("a gate that nobody answers", () => {
-  it("is asked once more after five minutes, once, and no more when it is answered", async () => {
+  it("gets one reminder after five minutes, and none once it is answered", async () => {
     await using world = await openWorld({}, { sameTime: true });
     world.runs.append("R1", started("R1"), ...gateOpened({ expiresAt: T0 + 60 * MINUTE }));
     await world.bot.idle();

@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import type { RunContext } from "../../../src/slack/draw/run-context.ts";
 import { bob, gateOpened, lockedOut, started, stuck, T0 } from "../timeline.ts";
-import { asking, draw, MINUTE, WAITS } from "./draw.ts";
+import { approversWithIds, draw, MINUTE, WAITS } from "./draw.ts";
 
 const POSTED = T0 + 4000;
 const REMINDER = "run:R1/remind:gate:step_down.1";
@@ -14,7 +14,7 @@ function after(minutes: number, escalateTo?: string): Partial<RunContext> {
   return {
     now: POSTED + minutes * MINUTE,
     waits: { ...WAITS, escalateTo, postedAt: () => POSTED, linkOf: () => "https://slack.example/archives/C1/p1" },
-    approversOf: () => asking("U0BOB"),
+    approversOf: () => approversWithIds("U0BOB"),
   };
 }
 
@@ -29,13 +29,13 @@ describe("a question that nobody answers", () => {
     expect(draw(atGate, after(4.9)).againAt).toBe(POSTED + 5 * MINUTE);
   });
 
-  it("is asked once more, with the same mentions", () => {
+  it("gets a reminder, with the same mentions", () => {
     const reminder = find(REMINDER, after(5));
     expect(reminder).toMatchObject({ mode: "once", urgent: true });
     expect(reminder?.text).toMatch(/^<@U0BOB> :bell: \*Still waiting\* since <!date\^.*Make the leader step down/u);
   });
 
-  it("is asked once more with the same words however late it is: the same message, posted once", () => {
+  it("gets a reminder with the same text however late it is: the same message, posted once", () => {
     expect(find(REMINDER, after(5))).toEqual(find(REMINDER, after(29)));
   });
 
@@ -77,19 +77,19 @@ describe("a question that nobody answers", () => {
       name: "a run that ended",
       ending: { type: "RunFinished", at: POSTED, result: "aborted", text: "enough", by: bob },
     },
-  ] as const)("is not asked once more when it is answered: $name", ({ ending }) => {
+  ] as const)("gets no reminder when it is answered: $name", ({ ending }) => {
     const keys = keysOf([...atGate, ending], after(20, "C0ONCALL"));
     expect(keys.filter((key) => /remind|escalate/u.test(key) && key.includes("gate"))).toEqual([]);
   });
 
-  it("is asked once more for a step that failed too, of who is in charge", () => {
+  it("gets a reminder for a failed step too, sent to the person in charge", () => {
     const events = [started("R1"), ...stuck()];
     const { messages } = draw(events, { ...after(6), memberOf: () => "U0ALICE" });
     const reminder = messages.find(({ key }) => key === "run:R1/remind:stuck:step_down:1");
     expect(reminder?.text).toMatch(/^<@U0ALICE> :bell: .*a step failed and needs a decision/u);
   });
 
-  it("is not asked once more of people when only another run can answer it", () => {
+  it("gets no reminder when it waits only for another run", () => {
     expect(keysOf([started("R1"), ...lockedOut()], after(20)).filter((key) => key.includes("remind"))).toEqual([]);
   });
 });

@@ -57,7 +57,7 @@ describe("a gate in Home", () => {
     expect(actionsOf(blocks)).not.toContain(ACTIONS.approve);
   });
 
-  it("links the gate's own message, and asks Slack for its address once", async () => {
+  it("links the gate's own message, and fetches its permalink once", async () => {
     const { world, keeper, item, published, messages, happen } = homeWorld();
     happen("R1", started("R1"), ...gateOpened());
     await messages.put({ key: KEYS.gate("R1", "step_down.1"), channel: "C0INCIDENTS", ts: "1.000200", digest: "live" });
@@ -99,7 +99,7 @@ describe("a gate in Home", () => {
     expect(actionsOf(blocks)).not.toContain(ACTIONS.approve);
   });
 
-  it("is offered to somebody of the group that it asks for", async () => {
+  it("is offered to somebody of the group that it requires", async () => {
     const blocks = await shown(({ world, happen }) => {
       world.actor = actorOf("bob", "approver", { groups: ["dba"] });
       happen("R1", started("R1"), ...gateOpened({ groups: ["dba"] }));

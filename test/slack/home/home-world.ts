@@ -12,7 +12,7 @@ import { memoryMessages, memoryRuns } from "../memory.ts";
 import { runbook, T0 } from "../timeline.ts";
 import { WELL } from "../status-views.ts";
 
-const unasked = (): never => {
+const unexpectedCall = (): never => {
   throw new Error("the keeper asked something that this test does not know");
 };
 
@@ -49,17 +49,17 @@ export function homeWorld(change: Partial<HomeParts> = {}) {
     runs: { ...runs, summaries },
     messages,
     outgoing: {
-      post: unasked,
-      update: unasked,
-      respond: unasked,
-      whisper: unasked,
-      direct: unasked,
-      openView: unasked,
-      updateView: unasked,
-      upload: unasked,
-      findKeys: unasked,
-      whoAmI: unasked,
-      viewErrors: unasked,
+      post: unexpectedCall,
+      update: unexpectedCall,
+      respond: unexpectedCall,
+      whisper: unexpectedCall,
+      direct: unexpectedCall,
+      openView: unexpectedCall,
+      updateView: unexpectedCall,
+      upload: unexpectedCall,
+      findKeys: unexpectedCall,
+      whoAmI: unexpectedCall,
+      viewErrors: unexpectedCall,
       deleteAsUser: undefined,
       permalink: async (channel, ts) => {
         world.links += 1;
@@ -76,7 +76,7 @@ export function homeWorld(change: Partial<HomeParts> = {}) {
     insight: {
       cluster: async () => await Promise.resolve(world.facts),
       backups: async () => await Promise.resolve(world.backups),
-      leases: unasked,
+      leases: unexpectedCall,
       drills: async () => await Promise.resolve(world.drills),
     },
     clusters: [{ name: "prod" }] as unknown as HomeParts["clusters"],

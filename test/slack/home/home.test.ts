@@ -30,7 +30,7 @@ describe("Home in Slack", () => {
   });
 
   it("tells a stranger whom to ask", async () => {
-    await using world = await openWorld({ askWhom: async () => await Promise.resolve(["U0BOB"]) });
+    await using world = await openWorld({ listAdmins: async () => await Promise.resolve(["U0BOB"]) });
     await world.slack.as("U0DAVE").openHome();
     await until(() => world.slack.homes("U0DAVE") !== undefined);
     expect(JSON.stringify(world.slack.homes("U0DAVE"))).toContain("<@U0BOB>");

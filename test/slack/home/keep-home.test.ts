@@ -12,7 +12,7 @@ function refusal(error: string): Error {
 }
 
 describe("opening Home", () => {
-  it("notes the person's Home, and asks nothing of Slack", async () => {
+  it("notes the person's Home, and does not call Slack", async () => {
     const noted: unknown[] = [];
     const outbox = { note: async (...given: readonly unknown[]) => void noted.push(given) };
     await homeOpened({ outbox: outbox as never, clock: { now: () => T0 } }, "U0BOB");
@@ -96,7 +96,7 @@ describe("keeping a Home true", () => {
     expect(world.reads).toBe(2);
   });
 
-  it("asks the state again after it could not be read", async () => {
+  it("reads the state again after it could not be read", async () => {
     let broken = true;
     const { runs } = homeWorld();
     const summaries = async () => {
@@ -111,7 +111,7 @@ describe("keeping a Home true", () => {
   });
 });
 
-describe("what Slack answers", () => {
+describe("Slack's response", () => {
   it("waits as long as a 429 says, and shows the latest state then", async () => {
     const { world, keeper, item, published } = homeWorld();
     world.failures.push(new webApi.WebAPIRateLimitedError(30));
@@ -135,7 +135,7 @@ describe("what Slack answers", () => {
     expect(logs.join("\n")).toContain("invalid_blocks");
   });
 
-  it("does not ask again at once for an app without a Home", async () => {
+  it("does not retry at once for an app without a Home", async () => {
     const { world, keeper, item, published } = homeWorld();
     world.failures.push(refusal("not_enabled"));
     expect(await keepHome(keeper, item())).toBe(GAP_MS);
@@ -148,7 +148,7 @@ describe("what Slack answers", () => {
 
 describe("somebody without a role", () => {
   it("reads whom to ask and what to tell them, and nothing of the clusters", async () => {
-    const { world, keeper, item, published } = homeWorld({ askWhom: async () => ["U0ADMIN"] });
+    const { world, keeper, item, published } = homeWorld({ listAdmins: async () => ["U0ADMIN"] });
     world.actor = actorOf("dave", undefined);
     await keepHome(keeper, item());
     const page = pageOf(published[0]?.blocks);

@@ -42,8 +42,8 @@ const ROLES: readonly (Role | undefined)[] = [undefined, "viewer", "responder", 
 describe("whose turn it is to move a run on", () => {
   it.each(phases)("asks nobody below $least at $name", ({ events, least }) => {
     const run = runOf(...events);
-    const asks = ROLES.filter((role) => couldMoveOn(actorOf("bob", role), run));
-    expect(asks).toEqual(least === undefined ? [] : ROLES.slice(ROLES.indexOf(least)));
+    const allowedRoles = ROLES.filter((role) => couldMoveOn(actorOf("bob", role), run));
+    expect(allowedRoles).toEqual(least === undefined ? [] : ROLES.slice(ROLES.indexOf(least)));
   });
 
   it("offers a responder to skip a wait", () => {

@@ -32,7 +32,7 @@ describe("taking what slack delivered", () => {
     expect(await claim(one, ["event:3", "message:C1:6"])).toBe(true);
   });
 
-  it("is done when the store cannot be asked, and that is logged", async () => {
+  it("is done when the store is unavailable, and that is logged", async () => {
     const one = bot({ first: async () => await Promise.reject(new Error("the database is away")) });
     expect(await claim(one, ["a"])).toBe(true);
     expect(one.observer.refusals).toEqual([]);

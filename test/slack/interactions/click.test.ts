@@ -23,7 +23,7 @@ async function withGate(world: World): Promise<void> {
 }
 
 describe("pressing a button", () => {
-  it("asks the run service in the person's name, with the role of this moment, and shows the change", async () => {
+  it("calls the run service in the person's name, with the current role, and shows the change", async () => {
     await using world = await openWorld();
     await withGate(world);
     world.runs.answer = ({ runId }) => {
@@ -62,10 +62,10 @@ describe("pressing a button", () => {
     world.runs.answer = () => ({ ok: false, why, code: "role" });
     await world.slack.as("U0ALICE").click(screen ?? "", ACTIONS.approve);
     await world.bot.idle();
-    const [answer, ...others] = world.slack.ephemerals("U0ALICE");
+    const [reply, ...others] = world.slack.ephemerals("U0ALICE");
     expect(others).toEqual([]);
-    expect(answer?.text).toBe(why.replace("<!channel>", "&lt;!channel&gt;"));
-    expect(answer?.threadTs).toBe(screen?.threadTs);
+    expect(reply?.text).toBe(why.replace("<!channel>", "&lt;!channel&gt;"));
+    expect(reply?.threadTs).toBe(screen?.threadTs);
     expect(world.slack.ephemerals("U0BOB")).toEqual([]);
   });
 
@@ -103,13 +103,13 @@ describe("pressing a button", () => {
       throw new Error("database is locked");
     };
     await world.slack.as("U0BOB").click(isGate, ACTIONS.approve);
-    const answer = await world.slack.waitForEphemeral("U0BOB", () => true);
-    expect(answer.text).toContain("Something failed here");
+    const reply = await world.slack.waitForEphemeral("U0BOB", () => true);
+    expect(reply.text).toContain("Something failed here");
     expect(JSON.stringify(world.slack.payloads())).not.toContain("database is locked");
     expect(world.logs.join("\n")).toContain("database is locked");
   });
 
-  it("is answered on a message that is older than the process", async () => {
+  it("is handled on a message that is older than the process", async () => {
     await using world = await openWorld();
     await withGate(world);
     const screen = world.slack.messages().find(isGate);
@@ -121,7 +121,7 @@ describe("pressing a button", () => {
     expect((await world.slack.waitForEphemeral("U0BOB", () => true)).text).toBe("this run ended: aborted");
   });
 
-  it("is answered when the button is of another version", async () => {
+  it("gets a reply when the button is of another version", async () => {
     await using world = await openWorld();
     await withGate(world);
     const screen = world.slack.messages().find(isGate);
@@ -138,7 +138,7 @@ describe("pressing a button", () => {
     expect((await world.slack.waitForEphemeral("U0BOB", () => true)).text).toContain("another version");
   });
 
-  it("is answered at the response address when slack refuses the usual way", async () => {
+  it("gets a reply at the response URL when slack refuses the usual way", async () => {
     await using world = await openWorld();
     await withGate(world);
     world.slack.failNext("chat.postEphemeral", { status: 429, retryAfter: 30 });
@@ -243,7 +243,7 @@ describe("opening a runbook from an alert's card", () => {
     ]);
   });
 
-  it("is answered when the alert was resolved, or is not known any more", async () => {
+  it("gets a reply when the alert was resolved, or is not known any more", async () => {
     await using world = await openWorld();
     await withCard(world, { alerts: [ALERT] });
     const screen = world.slack.messages().find(isCard);

@@ -12,10 +12,10 @@ async function typed(world: World, text: string, user = "U0ALICE"): Promise<stri
   const delivery = await world.slack.as(user).slash("/vault", text);
   expect(delivery).toEqual({ outcome: "acked", payload: {} });
   await world.bot.idle();
-  const answers = world.slack.ephemerals(user).slice(before);
-  expect(answers).toHaveLength(1);
+  const replies = world.slack.ephemerals(user).slice(before);
+  expect(replies).toHaveLength(1);
   expect(world.slack.messages().filter((message) => message.text.includes("Status"))).toEqual([]);
-  return textOf(answers[0]);
+  return textOf(replies[0]);
 }
 
 describe("/vault", () => {

@@ -42,10 +42,10 @@ async function waysThatTake(world: World, account: Partial<StandInUser>): Promis
   await bob.say(`try ${TOKEN}`);
   await world.bot.idle();
   const read = JSON.stringify(world.slack.ephemerals("U0BOB"));
-  const asked = world.runs.asked.map(({ type }) => type);
+  const requests = world.runs.asked.map(({ type }) => type);
   const taken = {
-    form: asked.includes("reject"),
-    click: asked.includes("approve"),
+    form: requests.includes("reject"),
+    click: requests.includes("approve"),
     command: read.includes("approver"),
     event: read.includes("Your message seems to contain"),
   };

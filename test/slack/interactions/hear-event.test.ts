@@ -15,7 +15,7 @@ describe("events", () => {
     expect(await world.slack.waitForHome("U0ALICE", () => true)).toMatchObject({ type: "home" });
   });
 
-  it("of another tab, and those that nobody asked for, do nothing", async () => {
+  it("of another tab, and those that are not subscribed to, do nothing", async () => {
     await using world = await openWorld();
     for (const event of [{ ...home, tab: "messages" }, { type: "team_join", user: { id: "U1" } }, { type: "made_up" }])
       await world.slack.event(event);
@@ -24,7 +24,7 @@ describe("events", () => {
     expect(world.logs.filter((line) => /^(?:warn|error)/u.test(line))).toEqual([]);
   });
 
-  it.each(["subteam_members_changed", "subteam_updated"])("%s: groups are asked for anew", async (type) => {
+  it.each(["subteam_members_changed", "subteam_updated"])("%s: groups are fetched again", async (type) => {
     let forgotten = 0;
     await using world = await openWorld({ forgetGroups: () => void (forgotten += 1) });
     await world.slack.event({ type, subteam_id: "S1", team_id: "T0STANDIN" });
@@ -54,13 +54,13 @@ describe("events", () => {
   });
 
   it("of messages that no person wrote take no row in the store", async () => {
-    let asked = 0;
+    let refreshes = 0;
     await using world = await openWorld({
-      inbox: { first: async () => await Promise.resolve((asked += 1) > 0) },
+      inbox: { first: async () => await Promise.resolve((refreshes += 1) > 0) },
     });
     await world.slack.event({ type: "message", channel: CHANNEL, bot_id: "B1", text: "x", ts: "5.6" });
     await world.slack.event({ type: "message", channel: CHANNEL, subtype: "channel_join", user: "U0ALICE", ts: "5.7" });
     await world.bot.idle();
-    expect(asked).toBe(0);
+    expect(refreshes).toBe(0);
   });
 });

@@ -19,7 +19,7 @@ function slow(world: World): () => void {
   return () => release();
 }
 
-describe("an answer that takes longer than people wait", () => {
+describe("a reply that takes longer than people wait", () => {
   it("is announced to who pressed a button, and follows", async () => {
     await using world = await openWorld({ delayNoticeMs: 50 });
     world.runs.append("R1", started("R1"), ...gateOpened());

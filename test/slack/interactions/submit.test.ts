@@ -22,7 +22,7 @@ async function withReason(world: World): Promise<void> {
 }
 
 describe("a gate that wants the cluster's name typed", () => {
-  it("shows the call once more and asks nothing of the run service before the name is typed", async () => {
+  it("shows the call once more and sends nothing to the run service before the name is typed", async () => {
     await using world = await openWorld();
     await withTypedGate(world);
     const [view] = world.slack.views("U0BOB");
@@ -67,7 +67,7 @@ describe("a gate that wants the cluster's name typed", () => {
     expect(`${world.logs.join("\n")}${JSON.stringify(world.slack.payloads())}`).not.toContain("9f9f9f9f");
   });
 
-  it("closes in time and answers by a message when the run service is slow", async () => {
+  it("closes in time and replies by a message when the run service is slow", async () => {
     await using world = await openWorld({ ackBudgetMs: 1 });
     await withTypedGate(world);
     let release = (): void => {};
@@ -80,8 +80,8 @@ describe("a gate that wants the cluster's name typed", () => {
       outcome: "closed",
     });
     release();
-    const answer = await world.slack.waitForEphemeral("U0BOB", ({ text }) => text === "two people must agree");
-    expect(answer.threadTs).toBe(world.slack.messages()[0]?.ts);
+    const reply = await world.slack.waitForEphemeral("U0BOB", ({ text }) => text === "two people must agree");
+    expect(reply.threadTs).toBe(world.slack.messages()[0]?.ts);
   });
 
   it("says under the field that something failed", async () => {

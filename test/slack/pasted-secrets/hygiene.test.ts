@@ -22,7 +22,7 @@ async function openRun(world: World): Promise<string> {
 }
 
 describe("a secret that a person pastes into a run's thread", () => {
-  it("is answered to its author alone, noted in the run without a word of it, and counted", async () => {
+  it("triggers a private warning to its author, is noted in the run without its text, and is counted", async () => {
     const refused: string[] = [];
     const observer = { ...silentObserver, refused: (reason: string) => void refused.push(reason) };
     await using world = await openWorld({ observer });
@@ -37,7 +37,7 @@ describe("a secret that a person pastes into a run's thread", () => {
     expect(everythingOf(world)).not.toContain(SHARE.slice(0, 12));
   });
 
-  it("is answered once, though Slack delivers it twice", async () => {
+  it("triggers one warning, though Slack delivers it twice", async () => {
     await using world = await openWorld();
     const threadTs = await openRun(world);
     world.slack.deliverTwice(true);

@@ -22,7 +22,7 @@ describe("five hundred alerts at once", () => {
     const groups = storm();
     for (const group of groups) await world.alert(group);
     await world.time.pass(60_000);
-    const askedAt = world.time.clock.now();
+    const requestedAt = world.time.clock.now();
     world.runs.append("R1", started("R1"), ...gateOpened());
     await world.idle();
 
@@ -43,7 +43,7 @@ describe("five hundred alerts at once", () => {
     expect(world.slack.calls().filter(({ error }) => error !== undefined)).toEqual([]);
     expect(mostWithin(world.calls, "post", 10_000)).toBeLessThanOrEqual(15);
     const question = world.calls.find(({ about }) => about.includes("/gate:"));
-    expect((question?.at ?? Number.POSITIVE_INFINITY) - askedAt).toBeLessThanOrEqual(2000);
+    expect((question?.at ?? Number.POSITIVE_INFINITY) - requestedAt).toBeLessThanOrEqual(2000);
     expect(world.slack.messages().filter(byKey("run:R1/gate:step_down.1"))).toHaveLength(1);
   }, 120_000);
 });

@@ -30,7 +30,7 @@ export type AttachmentsWorld = AsyncDisposable & {
   readonly pass: (milliseconds: number) => void;
   /** Another replica over the same store. */
   readonly another: (change?: Partial<AttachmentsOptions>) => Attachments;
-  /** Asks again, as long as something is on its way, as the sender does: time passes as it is told to. */
+  /** Polls while an upload is pending, as the sender does, and advances the clock by each requested delay. */
   readonly settle: (wanted: Wanted, by?: Attachments) => Promise<Attached>;
 };
 

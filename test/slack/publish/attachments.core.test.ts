@@ -44,7 +44,7 @@ const countCalls = (calls: readonly { readonly method: string }[], method: strin
   calls.filter((call) => call.method === method).length;
 
 describe("attaching images to a message", () => {
-  it("gives the message at once without them, and with them when asked again", async () => {
+  it("returns the message at once without them, and with them on a later call", async () => {
     await using world = await openAttachments();
     const first = await world.attachments.resolve(withChart, world.place);
     expect(first).toEqual({ text: "counted", blocks: withChart.blocks, againMs: 1000 });
@@ -75,7 +75,7 @@ describe("attaching images to a message", () => {
     expect(await world.attachments.resolve(withChart, world.place)).toMatchObject({ againMs: 1000 });
   });
 
-  it("draws and uploads each chart once, however often and by whichever replica it is asked for", async () => {
+  it("draws and uploads each chart once, however often and by whichever replica it is requested", async () => {
     await using world = await openAttachments();
     await Promise.all([
       world.settle(withChart),
@@ -254,7 +254,7 @@ describe("omitting an image", () => {
     });
   });
 
-  it("asks again later when the store cannot be asked, and uploads all the same when it cannot be written", async () => {
+  it("retries later when the store cannot be read, and uploads all the same when it cannot be written", async () => {
     await using world = await openAttachments();
     const broken = world.another({
       messages: { ...world.messages, get: async () => await Promise.reject(new Error("the disk is away")) },
@@ -268,7 +268,7 @@ describe("omitting an image", () => {
 describe("uploading a file", () => {
   const withFile = wantedWith({ file: { name: "leases.txt", text: "one\ntwo\n" } });
 
-  it("puts it into the thread once, as a snippet, whoever asks", async () => {
+  it("puts it into the thread once, as a snippet, whoever requests it", async () => {
     await using world = await openAttachments();
     await Promise.all([world.settle(withFile), world.settle(withFile)]);
     await world.settle(withFile, world.another());

@@ -26,7 +26,7 @@ describe("two replicas", () => {
     await world.publisher.stop();
     world.runs.append("R1", started("R1"), ...noted(), ...gateOpened());
     const from = world.time.clock.now();
-    // The other asks each second.
+    // The other tries each second.
     await world.time.pass(1000);
     await other.idle();
     expect(keysOf(world.slack)).toEqual(POSTED);

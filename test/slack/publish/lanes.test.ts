@@ -58,12 +58,12 @@ describe("any lane", () => {
 });
 
 describe("the lane of edits", () => {
-  it("lets at most forty through in any minute, whatever is asked when", () => {
-    const asks = fc.array(fc.record({ laterMs: fc.nat(20_000), rank: fc.constantFrom<Rank>(0, 1, 2) }), {
+  it("lets at most forty through in any minute, for any sequence of requests", () => {
+    const requests = fc.array(fc.record({ laterMs: fc.nat(20_000), rank: fc.constantFrom<Rank>(0, 1, 2) }), {
       maxLength: 400,
     });
     fc.assert(
-      fc.property(asks, (all) => {
+      fc.property(requests, (all) => {
         const lane = createLanes()(EDIT_LANE);
         const taken: number[] = [];
         let now = 0;

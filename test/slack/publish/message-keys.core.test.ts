@@ -4,7 +4,7 @@ import { findKeys, metadataOf, type ReadPage } from "../../../src/slack/publish/
 import { checked, finished, started, T0 } from "../timeline.ts";
 import { keysOf, openPress } from "./press.ts";
 
-describe("a post whose answer is lost", () => {
+describe("a post whose response is lost", () => {
   it.each([10, 24 * 60, -10])("is not repeated by a sender whose clock is off by %i minutes", async (minutes) => {
     let slackClock = { now: () => T0 };
     const clock = { now: () => slackClock.now() + minutes * 60_000 };
@@ -32,9 +32,9 @@ describe.each([
   /** One post in each second from 1000 to 3999, with that second as its key. */
   function busy() {
     const all = Array.from({ length: 3000 }, (_, index) => 1000 + index);
-    const asked: unknown[] = [];
+    const requests: unknown[] = [];
     const read: ReadPage = async ({ limit, oldest = "0", cursor = "0" }) => {
-      asked.push(cursor);
+      requests.push(cursor);
       const seconds = (threadTs === undefined ? all.toReversed() : all).filter((second) => second > Number(oldest));
       const end = Number(cursor) + limit;
       return {
@@ -44,7 +44,7 @@ describe.each([
         response_metadata: { next_cursor: end < seconds.length ? String(end) : "" },
       };
     };
-    return { read, asked };
+    return { read, asked: requests };
   }
 
   it.each([3990, 3100])("finds every post from second %i on, and no older one", async (from) => {
@@ -54,11 +54,11 @@ describe.each([
   });
 
   it("does not page through the history for a recent post", async () => {
-    const { read, asked } = busy();
+    const { read, asked: requests } = busy();
 
     await findKeys(read, place, 3990);
 
-    expect(asked).toHaveLength(threadTs === undefined ? 1 : 2);
+    expect(requests).toHaveLength(threadTs === undefined ? 1 : 2);
   });
 
   it("dates a post of 1.0.0 by Slack's clock", async () => {

@@ -13,7 +13,7 @@ export type Mortal = {
   readonly isDead: () => boolean;
   readonly kill: () => void;
   /** Whether it can renew its lock. */
-  readonly lockAnswers: (answers: boolean) => void;
+  readonly lockAnswers: (responds: boolean) => void;
 };
 
 /**
@@ -29,14 +29,14 @@ export function mortal(world: Reach, diesAt: number, after: boolean): Mortal {
     return async (...args: A): Promise<T> => {
       if (dead) return await never();
       calls += 1;
-      if (calls !== diesAt) return await answered(call(...args));
+      if (calls !== diesAt) return await unlessDead(call(...args));
       dead = true;
       if (after) await call(...args).catch(() => {});
       return await never();
     };
   };
-  const answered = async <T>(answer: Promise<T>): Promise<T> => {
-    const value = await answer.catch(async (error: unknown) => {
+  const unlessDead = async <T>(response: Promise<T>): Promise<T> => {
+    const value = await response.catch(async (error: unknown) => {
       if (dead) return await never();
       throw error;
     });
@@ -46,7 +46,7 @@ export function mortal(world: Reach, diesAt: number, after: boolean): Mortal {
   return {
     isDead: () => dead,
     kill: () => void (dead = true),
-    lockAnswers: (answers) => void (locked = !answers),
+    lockAnswers: (responds) => void (locked = !responds),
     reach: {
       messages: { get: living(messages.get), put: living(messages.put), list: living(messages.list) },
       outbox: {

@@ -6,7 +6,7 @@ import { byKey, until } from "../world.ts";
 import { mortal } from "./mortal.ts";
 import { keysOf, openPress, untilSender } from "./press.ts";
 
-const ANSWERS = { surface: "slack", alertGroup: GROUP_KEY } as const;
+const ALERT_ORIGIN = { surface: "slack", alertGroup: GROUP_KEY } as const;
 
 describe("a message is posted once", () => {
   it("when the plan of a run, which includes its alert's messages, takes longer than posting them", async () => {
@@ -14,7 +14,7 @@ describe("a message is posted once", () => {
     const insight = { cluster: async () => await new Promise<never>(() => {}) };
     await using world = await openPress({ publisher: { insight } });
     await world.alert(alertGroup());
-    world.runs.append("R1", started("R1", ANSWERS));
+    world.runs.append("R1", started("R1", ALERT_ORIGIN));
     await world.idle();
     await world.alert(alertGroup("resolved"));
     world.runs.append("R1", ...noted());
@@ -23,7 +23,7 @@ describe("a message is posted once", () => {
     expect(world.slack.messages().filter(byKey(resolved))).toHaveLength(1);
   });
 
-  it("when its answer was lost, and the alert began anew before anybody could look for it", async () => {
+  it("when its response was lost, and the alert began anew before anybody could look for it", async () => {
     await using world = await openPress({ still: true });
     const first = mortal(world, Number.POSITIVE_INFINITY, false);
     const dying = world.another(first.reach);
@@ -41,7 +41,7 @@ describe("a message is posted once", () => {
     expect(keysOf(world.slack)).toEqual([KEYS.alertCard(await alertId(GROUP_KEY))]);
   });
 
-  it("when its answer was lost, and its cluster got another channel before anybody could look for it", async () => {
+  it("when its response was lost, and its cluster got another channel before anybody could look for it", async () => {
     await using world = await openPress({ still: true, slack: { channels: [{ id: "C0PROD", name: "vault-prod" }] } });
     const first = mortal(world, Number.POSITIVE_INFINITY, false);
     const dying = world.another(first.reach);
@@ -63,7 +63,7 @@ describe("a message is posted once", () => {
     await moved.stop();
   });
 
-  it("when its answer was lost, and its thread's card was replaced before anybody could look for it", async () => {
+  it("when its response was lost, and its thread's card was replaced before anybody could look for it", async () => {
     await using world = await openPress();
     world.runs.append("R1", started("R1"));
     await world.idle();
@@ -90,7 +90,7 @@ describe("a message is posted once", () => {
     const publisher = world.another({ outgoing: { ...world.outgoing, post } });
     publisher.start();
     await world.alert(alertGroup());
-    for (const id of ["R1", "R2"]) world.runs.append(id, started(id, ANSWERS));
+    for (const id of ["R1", "R2"]) world.runs.append(id, started(id, ALERT_ORIGIN));
     await publisher.idle();
     // Slack takes both of the next replies at once.
     await world.time.pass(10_000);

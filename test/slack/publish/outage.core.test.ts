@@ -90,7 +90,7 @@ describe("twenty runs while slack is down for ten minutes", () => {
     expect(mostWithin(world.calls, "update", MINUTE)).toBeLessThanOrEqual(40);
     expect(world.slack.calls().filter(({ error }) => error === "ratelimited")).toEqual([]);
 
-    // What people are asked comes first.
+    // Questions to people come first.
     const posts = world.calls.filter(({ method, at }) => method === "post" && at >= upAt);
     const lastGate = posts.findLastIndex(({ about }) => about.includes("/gate:"));
     expect(posts.slice(0, lastGate).filter(({ about }) => /R(9|1[0-5])\/note/u.test(about)).length).toBeLessThanOrEqual(
@@ -108,7 +108,7 @@ describe("a storm of 429", () => {
     world.slack.tighten("chat.update", { perMinute: 6, burst: 3 });
     const before = world.calls.length;
 
-    const asked = new Map<string, number>();
+    const openedAt = new Map<string, number>();
     for (let second = 1; second <= 120; second++) {
       for (const id of RUNS)
         world.runs.append(id, {
@@ -119,13 +119,13 @@ describe("a storm of 429", () => {
         });
       if (second % 6 === 0) {
         const id = `G${second}`;
-        asked.set(id, world.time.clock.now());
+        openedAt.set(id, world.time.clock.now());
         world.runs.append(id, started(id), ...gateOpened());
       }
       await world.time.pass(1000);
     }
 
-    const waits = [...asked].map(([id, at]) => {
+    const waits = [...openedAt].map(([id, at]) => {
       const shown = world.calls.find(
         ({ method, about }) => method === "post" && about === KEYS.gate(id, "step_down.1"),
       );

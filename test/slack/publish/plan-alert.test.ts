@@ -59,7 +59,7 @@ describe("an alert group in slack", () => {
     expect(textOf(world.slack.messages()[0])).not.toContain("javascript");
   });
 
-  it("says when no runbook answers it, and has no button then", async () => {
+  it("says when no runbook matches it, and has no button then", async () => {
     await using world = await openPress();
     await publish(world, alertGroup("firing", { alerts: [{ ...ALERT, labels: { alertname: "SomethingElse" } }] }));
     expect(textOf(world.slack.messages()[0])).toContain("there is no runbook for this alert");

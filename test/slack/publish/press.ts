@@ -8,7 +8,7 @@ import { createMemoryStore } from "../../../src/runs/store/sqlite/open.ts";
 import type { Outgoing } from "../../../src/slack/outgoing.ts";
 import { createOutgoing } from "../../../src/slack/publish/create-outgoing.ts";
 import { createPublisher, type Publisher, type PublisherOptions } from "../../../src/slack/publish/publisher.ts";
-import { asking } from "../draw/draw.ts";
+import { approversWithIds } from "../draw/draw.ts";
 import { memoryAlerts, memoryMessages, memoryRuns, USERS } from "../memory.ts";
 import { runbook, T0 } from "../timeline.ts";
 import { virtualTime, type VirtualTime } from "../virtual-time.ts";
@@ -108,7 +108,7 @@ export async function openPress(change: PressOptions = {}): Promise<Press> {
       }),
       channelOf: () => CHANNEL,
       approversOf: async (run) =>
-        asking(...["U0ALICE", "U0BOB"].filter((id) => id !== `U0${run.startedBy.name.toUpperCase()}`)),
+        approversWithIds(...["U0ALICE", "U0BOB"].filter((id) => id !== `U0${run.startedBy.name.toUpperCase()}`)),
       externalUrl: "https://sealwatch.example",
       steps: "classic",
       waits: { remindAfterMs: 5 * 60_000, escalateAfterMs: 15 * 60_000, escalateTo: undefined },

@@ -8,7 +8,7 @@ import { KEYS } from "../../../src/slack/ids.ts";
 import { fitted } from "../../../src/slack/publish/create-outgoing.ts";
 import { drawRun } from "../../../src/slack/publish/plan-run.ts";
 import type { Publisher } from "../../../src/slack/publish/publisher.ts";
-import { asking } from "../draw/draw.ts";
+import { approversWithIds } from "../draw/draw.ts";
 import {
   alertGroup,
   alice,
@@ -26,11 +26,11 @@ import { mortal, type Mortal } from "./mortal.ts";
 import { keysOf, openPress, type Press } from "./press.ts";
 
 /** Runs whose threads hang on the card of an alert. */
-const ANSWERS_ALERT: ReadonlySet<string> = new Set(["R2", "R3"]);
+const RUNS_FROM_ALERT: ReadonlySet<string> = new Set(["R2", "R3"]);
 
 /** What happens to a run, one after another. */
 const SCRIPT: readonly ((id: string) => readonly RunEvent[])[] = [
-  (id) => [started(id, ANSWERS_ALERT.has(id) ? { surface: "slack", alertGroup: GROUP_KEY } : { surface: "cli" })],
+  (id) => [started(id, RUNS_FROM_ALERT.has(id) ? { surface: "slack", alertGroup: GROUP_KEY } : { surface: "cli" })],
   () => checked(),
   () => gateOpened(),
   () => [{ type: "GateExpired", at: T0 + 9000, gate: "step_down.1" }, ...stuck().slice(1)],
@@ -81,7 +81,7 @@ const move: fc.Arbitrary<Move> = fc.oneof(
 );
 const death = fc.record({ at: fc.integer({ min: 5, max: 150 }), after: fc.boolean() });
 
-/** While a cluster does not answer, each plan of a run takes half a second: others post meanwhile. */
+/** While a cluster does not respond, each plan of a run takes half a second: others post meanwhile. */
 const SILENT = { cluster: async () => await new Promise<never>(() => {}) };
 
 type Replica = { readonly process: Mortal; readonly publisher: Publisher };
@@ -123,8 +123,8 @@ async function live(world: Press, moves: readonly Move[], both: ReturnType<typeo
       const id = `R${each.run}`;
       const at = world.time.clock.now();
       const next = SCRIPT[progress[each.run] ?? 0];
-      // An alert is stored before a run answers it.
-      if (ANSWERS_ALERT.has(id) && !world.alerts.all.has(GROUP_KEY)) await world.alert(alertGroup());
+      // An alert is stored before a run starts for it.
+      if (RUNS_FROM_ALERT.has(id) && !world.alerts.all.has(GROUP_KEY)) await world.alert(alertGroup());
       const isOpen = (progress[each.run] ?? 0) > 0 && next !== undefined;
       if (each.note && isOpen) world.runs.append(id, { type: "Said", at, text: `${id} at ${at}`, by: undefined });
       else if (next !== undefined) {
@@ -170,7 +170,7 @@ async function wantedOf(world: Press, id: string) {
   const drawing = {
     externalUrl: "https://sealwatch.example",
     steps: "classic" as const,
-    approversOf: async () => asking("U0BOB"),
+    approversOf: async () => approversWithIds("U0BOB"),
     facts: async () => undefined,
     waits: { remindAfterMs: 5 * 60_000, escalateAfterMs: 15 * 60_000, escalateTo: undefined },
     permalink: world.outgoing.permalink,
@@ -194,10 +194,10 @@ describe("publishers that crash, lose their lock and meet every fault of slack",
           await end(world, both);
           const keys = keysOf(world.slack);
           expect(keys.toSorted()).toEqual([...new Set(keys)].toSorted());
-          const asked = new Set<string>();
+          const expectedKeys = new Set<string>();
           for (const id of ["R0", "R1", "R2", "R3"])
             for (const wanted of await wantedOf(world, id)) {
-              asked.add(wanted.key);
+              expectedKeys.add(wanted.key);
               const shown = world.slack
                 .messages()
                 .find(({ metadata }) => JSON.stringify(metadata ?? {}).includes(`"key":"${wanted.key}"`));
@@ -205,20 +205,20 @@ describe("publishers that crash, lose their lock and meet every fault of slack",
             }
           const group = world.alerts.all.get(GROUP_KEY);
           const alertCards = world.slack.messages().filter(byKey(KEYS.alertCard(await alertId(GROUP_KEY))));
-          const isSaid = [...ANSWERS_ALERT].some((id) => asked.has(KEYS.runCard(id)));
+          const isSaid = [...RUNS_FROM_ALERT].some((id) => expectedKeys.has(KEYS.runCard(id)));
           if (group !== undefined && (isSaid || group.status === "firing")) expect(alertCards).toHaveLength(1);
           for (const card of alertCards)
             expect(card.text).toMatch(group?.status === "firing" ? /^Firing/u : /^Resolved/u);
-          asked.add(KEYS.alertCard(await alertId(GROUP_KEY)));
+          expectedKeys.add(KEYS.alertCard(await alertId(GROUP_KEY)));
           const closed = world.slack
             .messages()
-            .filter(({ metadata }) => !asked.has(/"key":"([^"]+)"/u.exec(JSON.stringify(metadata))?.[1] ?? ""));
+            .filter(({ metadata }) => !expectedKeys.has(/"key":"([^"]+)"/u.exec(JSON.stringify(metadata))?.[1] ?? ""));
           // The reply about an alert that fires again keeps its button.
           const questions = closed.filter(({ metadata }) => !JSON.stringify(metadata).includes("/again:"));
           expect(questions.flatMap(buttonsOf)).toEqual([]);
         },
       ),
-      // What fails depends on the order in which answers come, too: a smaller life need not fail again.
+      // Failures also depend on the order of responses, so a shrunk case need not fail again.
       { numRuns: Number(process.env["LIVES"] ?? 25), endOnFailure: true },
     );
   }, 240_000);

@@ -41,7 +41,7 @@ describe("a message that can be edited no more", () => {
     expect(textOf(said[1])).toContain("approved by bob");
   });
 
-  it("is answered in the thread when it was a question that nobody is asked any more", async () => {
+  it("gets its outcome posted in the thread if it was a question that is now closed", async () => {
     await using world = await openPress();
     world.runs.append("R1", started("R1"), ...stuck());
     await world.idle();
@@ -94,7 +94,7 @@ describe("a message that slack refuses in every form", () => {
 });
 
 describe("what slack says no to for a whole channel", () => {
-  it("is not asked again and again for each message, and everything goes out when the channel is there", async () => {
+  it("is not retried for each message, and everything goes out when the channel is there", async () => {
     await using world = await openPress();
     for (let times = 0; times < 4; times++) world.slack.failNext("chat.postMessage", { error: "not_in_channel" });
     for (const id of ["R1", "R2", "R3", "R4", "R5", "R6"]) world.runs.append(id, started(id), ...noted());

@@ -12,7 +12,7 @@ const ELSEWHERE = { id: "C0MANAGERS", name: "managers" };
 const waits = { remindAfterMs: 5 * MINUTE, escalateAfterMs: 15 * MINUTE, escalateTo: ELSEWHERE.id };
 
 describe("a gate that nobody answers", () => {
-  it("is asked once more after its time, by whoever sends then, and told elsewhere once", async () => {
+  it("gets a reminder from whichever replica is sending, and is escalated once", async () => {
     await using world = await openPress({
       publisher: { waits, channelOf: () => HERE.id },
       slack: { channels: [HERE, ELSEWHERE] },
@@ -38,7 +38,7 @@ describe("a gate that nobody answers", () => {
     expect(JSON.stringify(escalation?.blocks)).toContain(`/archives/${HERE.id}/p${question?.ts.replace(".", "")}`);
   });
 
-  it("is not asked again once it is closed", async () => {
+  it("gets no reminder once it is closed", async () => {
     await using world = await openPress({ publisher: { waits } });
     world.runs.append("R1", started("R1"), ...gateOpened({ expiresAt: T0 + 60 * MINUTE }));
     await world.idle();

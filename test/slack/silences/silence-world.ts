@@ -46,8 +46,8 @@ export async function startSilenceWorld() {
       return { labels, annotations: { summary }, ...times };
     });
     const headers = { "content-type": "application/json" };
-    const answer = await fetch(`${address}/api/v2/alerts`, { method: "POST", headers, body: JSON.stringify(alerts) });
-    if (!answer.ok) throw new Error(`Alertmanager refused the alerts: ${await answer.text()}`);
+    const response = await fetch(`${address}/api/v2/alerts`, { method: "POST", headers, body: JSON.stringify(alerts) });
+    if (!response.ok) throw new Error(`Alertmanager refused the alerts: ${await response.text()}`);
   };
   const cards = (alert: string) =>
     plays.slack

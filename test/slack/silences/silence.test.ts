@@ -8,7 +8,7 @@ import { createMemoryStore } from "../../../src/runs/store/sqlite/open.ts";
 import { NO_METADATA } from "../../../src/slack/actions/form.ts";
 import { openSilence } from "../../../src/slack/actions/silence-form.ts";
 import { removeSilence, submitSilence } from "../../../src/slack/actions/silence.ts";
-import { answerSlash } from "../../../src/slack/commands/registry.ts";
+import { handleSlashCommand } from "../../../src/slack/commands/registry.ts";
 import { alertCard, alertMessages } from "../../../src/slack/draw/alert-card.ts";
 import { fitMessage } from "../../../src/slack/draw/limits.ts";
 import { formatMatchers } from "../../../src/slack/draw/silences.ts";
@@ -127,7 +127,7 @@ describe("submitting the form", () => {
     expect(held).toHaveLength(2);
   });
 
-  it("makes one silence of one form, although the Alertmanager that is asked does not list it yet", async () => {
+  it("makes one silence of one form, although the Alertmanager that is queried does not list it yet", async () => {
     const { submit, held, silencer, notices } = open();
     silencer.list = async () => [];
     await Promise.all([submit("V1"), submit("V1")]);
@@ -145,7 +145,7 @@ describe("submitting the form", () => {
     expect(held).toEqual([]);
   });
 
-  it("claims nothing when the answer is lost, and tells the channel when the silence shows up", async () => {
+  it("claims nothing when the response is lost, and notifies the channel when the silence shows up", async () => {
     const { bot, submit, held, silencer, notices } = open();
     const { create } = silencer;
     silencer.create = async (wanted) => (await create(wanted)) && { outcome: "unknown", why: "no whole answer" };
@@ -178,7 +178,7 @@ describe("the list of silences", () => {
   it.each(["viewer", "responder"] as const)("reaches a %s uncut, and counts what does not fit", async (role) => {
     const { bot, click, held } = open(role);
     for (let index = 0; index < 100; index++) held.push(silenceOf(`n${index}`, { comment: "x".repeat(index ** 2) }));
-    const list = (await answerSlash(bot, "silence", click(""))) ?? { text: "", blocks: [] };
+    const list = (await handleSlashCommand(bot, "silence", click(""))) ?? { text: "", blocks: [] };
     expect(fitMessage(list).blocks).toMatchObject([...list.blocks]);
     expect(textOf(list)).toMatch(/and \d+ older ones/u);
   });
@@ -236,6 +236,6 @@ describe("without alertmanager.api", () => {
     const bot = fakeBot();
     const { click } = bot;
     for (const text of ["silence", "silence prod"])
-      expect((await answerSlash(bot, text, click("")))?.text).toContain("Set `alertmanager.api.urls`");
+      expect((await handleSlashCommand(bot, text, click("")))?.text).toContain("Set `alertmanager.api.urls`");
   });
 });

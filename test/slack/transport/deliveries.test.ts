@@ -42,7 +42,7 @@ describe("what is under way", () => {
 });
 
 describe("a bot that stops", () => {
-  it("still answers the form that somebody sent in that moment", async () => {
+  it("still handles the form that somebody sent in that moment", async () => {
     await using world = await openWorld();
     const { promise, resolve } = Promise.withResolvers<void>();
     world.runs.answer = async () => {

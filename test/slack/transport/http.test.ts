@@ -20,23 +20,23 @@ function commands(): { readonly reached: string[]; readonly register: (app: App)
 }
 
 describe("a signed request", () => {
-  it("reaches the app, and its ack is the answer", async () => {
+  it("reaches the app, and its ack is the response", async () => {
     const { reached, register } = commands();
     await using site = await openSite(register);
-    const answer = await site.signed(commandBody("status"));
-    expect([answer.status, await answer.text()]).toEqual([200, ""]);
+    const response = await site.signed(commandBody("status"));
+    expect([response.status, await response.text()]).toEqual([200, ""]);
     expect(reached).toEqual(["status"]);
     expect(site.observer).toMatchObject({ acks: ["command"], refusals: [], signs: 1 });
   });
 
-  it("is answered with the ack's words", async () => {
+  it("gets the ack's body as its response", async () => {
     await using site = await openSite((app) => {
       app.view(/.*/u, async ({ ack }) => await ack({ response_action: "errors", errors: { field: "why" } }));
     });
-    const answer = await site.signed(
+    const response = await site.signed(
       payloadBody({ type: "view_submission", user: { id: "U1" }, team: { id: "T1" }, view: { callback_id: "x" } }),
     );
-    expect(await answer.json()).toEqual({ response_action: "errors", errors: { field: "why" } });
+    expect(await response.json()).toEqual({ response_action: "errors", errors: { field: "why" } });
     expect(site.observer.acks).toEqual(["submission"]);
   });
 
@@ -80,8 +80,8 @@ describe("a signed request", () => {
 
   it("proves to slack that the address is ours", async () => {
     await using site = await openSite();
-    const answer = await site.signed(JSON.stringify({ type: "url_verification", challenge: "made-up" }));
-    expect(await answer.json()).toEqual({ challenge: "made-up" });
+    const response = await site.signed(JSON.stringify({ type: "url_verification", challenge: "made-up" }));
+    expect(await response.json()).toEqual({ challenge: "made-up" });
   });
 });
 
@@ -120,8 +120,8 @@ describe("what cannot be slack's, or is not new", () => {
   ] as const)("is refused, counted and not repeated in the log: $name", async ({ headers, reason }) => {
     const { reached, register } = commands();
     await using site = await openSite(register);
-    const answer = await site.post(body, headers);
-    expect([answer.status, await answer.text()]).toEqual([401, ""]);
+    const response = await site.post(body, headers);
+    expect([response.status, await response.text()]).toEqual([401, ""]);
     expect(reached).toEqual([]);
     expect(site.observer).toMatchObject({ refusals: [reason], acks: [], signs: 0 });
     expect(site.logs.join("\n")).not.toContain("canary");
@@ -175,7 +175,7 @@ describe("a request that makes no sense", () => {
       status: 404,
     },
     { name: "that slack holds back events", body: JSON.stringify({ type: "app_rate_limited" }), status: 200 },
-  ])("is answered and leaves the next one alone: $name", async ({ body, status }) => {
+  ])("gets a response and leaves the next one alone: $name", async ({ body, status }) => {
     const { reached, register } = commands();
     await using site = await openSite(register);
     expect(await malformed(site, body)).toBe(status);
@@ -190,20 +190,20 @@ describe("a request that makes no sense", () => {
     await using site = await openSite();
     const body = "x".repeat(1024 * 1024 + 1);
     const init = stream ? { body: new Blob([body]).stream(), duplex: "half" as const } : { body };
-    // Node may end the connection before the answer was read, as the body was not.
-    const answer = await fetch(site.url, { method: "POST", ...init }).then(
+    // Node may close the connection before the response was read, as the body was not.
+    const response = await fetch(site.url, { method: "POST", ...init }).then(
       ({ status }) => status,
       () => "cut off",
     );
-    expect([413, "cut off"]).toContain(answer);
+    expect([413, "cut off"]).toContain(response);
     expect(site.observer.refusals).toEqual([]);
   });
 
   it("is told to come again when the bot has stopped", async () => {
     await using site = await openSite(commands().register);
     await site.transport.stop();
-    const answer = await site.signed(commandBody());
-    expect([answer.status, answer.headers.get("retry-after")]).toEqual([503, "1"]);
+    const response = await site.signed(commandBody());
+    expect([response.status, response.headers.get("retry-after")]).toEqual([503, "1"]);
     expect(site.transport.state()).toBe("stopped");
   });
 
@@ -211,7 +211,7 @@ describe("a request that makes no sense", () => {
     await using site = await openSite((app) => {
       app.command("/vault", async () => await Promise.reject(new Error("canary of the inside")));
     });
-    const answer = await site.signed(commandBody());
-    expect([answer.status, await answer.text()]).toEqual([500, ""]);
+    const response = await site.signed(commandBody());
+    expect([response.status, await response.text()]).toEqual([500, ""]);
   });
 });

@@ -3,7 +3,7 @@ import { createLateHandler } from "../../../src/slack/transport/transport.ts";
 import { serve } from "./serve.ts";
 
 describe("the place where the bot will be", () => {
-  it("asks slack to come again until the bot is there", async () => {
+  it("makes Slack retry until the bot has started", async () => {
     const late = createLateHandler();
     await using served = await serve(late.handle);
     const early = await fetch(served.url, { method: "POST", body: "x" });

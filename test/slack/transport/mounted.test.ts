@@ -9,7 +9,7 @@ import { openWorld } from "../world.ts";
 const SIGNING_SECRET = new Secret("stand-in signing secret");
 
 describe("the bot behind the program's server", () => {
-  it("answers 503 while it starts, then proves the address and answers people, over signed requests alone", async () => {
+  it("returns 503 while it starts, then verifies the URL and replies to people, over signed requests alone", async () => {
     await using world = await openWorld({}, { sameTime: true });
     await world.bot.stop();
     const late = createLateHandler();

@@ -40,7 +40,7 @@ export async function startSocketServer(): Promise<SocketServer> {
     const opening = next.shift();
     upgrade = opening !== undefined && "upgrade" in opening ? opening.upgrade : undefined;
     const { port } = server.address() as AddressInfo;
-    answerOpening(response, opening, `ws://127.0.0.1:${port}/socket`);
+    handleOpening(response, opening, `ws://127.0.0.1:${port}/socket`);
   });
   const sockets = new WebSocketServer({ noServer: true });
   server.on("upgrade", (request, socket: Duplex, head) => {
@@ -84,10 +84,10 @@ const COMMAND = {
   trigger_id: "1.2.3",
 };
 
-function answerOpening(response: ServerResponse, opening: Opening | undefined, url: string): void {
+function handleOpening(response: ServerResponse, opening: Opening | undefined, url: string): void {
   if (opening !== undefined && "status" in opening) return void response.writeHead(opening.status).end(opening.body);
-  const answer = opening !== undefined && "answer" in opening ? opening.answer : { ok: true, url };
+  const body = opening !== undefined && "answer" in opening ? opening.answer : { ok: true, url };
   response
     .writeHead(200, { "content-type": "application/json" })
-    .end(typeof answer === "string" ? answer : JSON.stringify(answer));
+    .end(typeof body === "string" ? body : JSON.stringify(body));
 }

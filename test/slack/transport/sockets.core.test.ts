@@ -81,7 +81,7 @@ async function withBoth(line: Line): Promise<void> {
 }
 
 describe("the connections of socket mode", () => {
-  it("are as many as asked, begin apart, and are told to the observer", async () => {
+  it("are as many as configured, start staggered, and are reported to the observer", async () => {
     await using line = await openLine({ connections: 3 });
     await line.time.advance(4999);
     expect(line.server.open()).toHaveLength(1);
@@ -159,13 +159,13 @@ describe("the connections of socket mode", () => {
   it("are made anew when nothing came for ten minutes: they may be deaf", async () => {
     await using line = await openLine();
     await line.time.advance(599_000);
-    line.server.deliver(line.server.open()[0] ?? unasked(), "E1");
+    line.server.deliver(line.server.open()[0] ?? unexpectedCall(), "E1");
     await until(() => line.server.acked.length === 1);
     await line.time.advance(599_000);
     expect(line.server.openings()).toBe(1);
     await line.time.advance(1000);
     await until(() => line.server.openings() === 2 && line.transport.state() === "connected");
-    line.server.deliver(line.server.open()[0] ?? unasked(), "E2");
+    line.server.deliver(line.server.open()[0] ?? unexpectedCall(), "E2");
     await until(() => line.server.acked.length === 2);
   });
 
@@ -178,7 +178,7 @@ describe("the connections of socket mode", () => {
   });
 });
 
-describe("whatever slack answers, the process lives and connects again", () => {
+describe("whatever slack responds, the process survives and connects again", () => {
   it.each([
     { name: "invalid_auth", opening: { answer: { ok: false, error: "invalid_auth" } } },
     { name: "account_inactive", opening: { answer: { ok: false, error: "account_inactive" } } },
@@ -200,7 +200,7 @@ describe("whatever slack answers, the process lives and connects again", () => {
     line.server.next.push(opening);
     line.server.open()[0]?.terminate();
     await until(() => line.server.openings() === 5 && line.transport.state() === "connected");
-    line.server.deliver(line.server.open()[0] ?? unasked(), "E1");
+    line.server.deliver(line.server.open()[0] ?? unexpectedCall(), "E1");
     await until(() => line.server.acked.length === 1);
     expect(line.logs.join("\n")).not.toContain("canary");
     expect(unhandled).toEqual([]);
@@ -220,7 +220,7 @@ describe("whatever slack answers, the process lives and connects again", () => {
   ])("also over the connection: $name", async ({ text }) => {
     unhandled.length = 0;
     await using line = await openLine();
-    const [connection = unasked()] = line.server.open();
+    const [connection = unexpectedCall()] = line.server.open();
     connection.send(text);
     connection.send(Buffer.from([1, 2, 3]));
     line.server.deliver(connection, "E1");
@@ -235,6 +235,6 @@ function envelope(type: string, payload: object): string {
   return JSON.stringify({ envelope_id: "E0", type, payload });
 }
 
-function unasked(): never {
+function unexpectedCall(): never {
   throw new Error("there is no connection");
 }

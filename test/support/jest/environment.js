@@ -46,7 +46,7 @@ export default class ProcessEnvironment {
     Reflect.deleteProperty(globalThis, TIMEOUT);
   }
 
-  /** Jest asks for a context to compile modules in; Node loads them (runtime.js). */
+  /** Jest requests a context to compile modules in; Node loads them (runtime.js). */
   getVmContext() {
     return null;
   }

@@ -9,7 +9,7 @@ import Runtime from "jest-runtime";
  */
 const TESTS = new URL("../../", import.meta.url).href;
 const GLOBALS = "jest:globals";
-/** So many times as many random cases as the tests ask for: to find what fails rarely. */
+/** Multiplies the number of random cases, to find rare failures. */
 const TIMES = Number(process.env["SEALWATCH_RANDOM_TIMES"] ?? 1);
 /** The same cases in every run, so that a commit that passed passes again; new ones only in a search for what fails rarely. */
 const SEED = Number(process.env["SEALWATCH_SEED"] ?? (TIMES > 1 ? Date.now() : 1));
@@ -55,7 +55,7 @@ export default class NodeRuntime extends Runtime {
     return await import(`${pathToFileURL(path).href}?file=${files}`);
   }
 
-  /** Asked once a test file for the part of Jest that holds the file's tests, which must be a new one. */
+  /** Called once per test file for the part of Jest that holds the file's tests, which must be a new one. */
   requireInternalModule(path) {
     Reflect.deleteProperty(require.cache, path);
     Reflect.deleteProperty(globalThis, Symbol.for("EVENT_HANDLERS"));

@@ -68,7 +68,7 @@ export async function readSnapshot(release: Release): Promise<Snapshot> {
   return { budget, set, pods, claims: await list<Claim>("persistentvolumeclaims") };
 }
 
-/** Gives undefined instead of an answer with this status. */
+/** Gives undefined instead of a response with this status. */
 export async function unless(status: number, call: Promise<unknown>): Promise<unknown> {
   try {
     return await call;

@@ -7,7 +7,7 @@ import { temporaryDirectory } from "../temporary-directory.ts";
 import type { Attempt } from "./container.ts";
 import type { Kubelet } from "./kubelet.ts";
 
-type Answer = { readonly status: number; readonly body: string | Buffer };
+type LogResponse = { readonly status: number; readonly body: string | Buffer };
 type Line = { readonly at: number; readonly text: string };
 
 /** The kubelets' endpoint, from which the API server fetches `pods/log`. */
@@ -21,7 +21,7 @@ export async function serveLogs(kubelets: readonly Kubelet[]): Promise<AsyncDisp
     if (kubelet === undefined) response.writeHead(404).end(`no such pod or path: ${url.pathname}`);
     else if (kubelet.faults.isSilent) response.destroy();
     else
-      answer(kubelet, url.searchParams).then(
+      handleLogRequest(kubelet, url.searchParams).then(
         ({ status, body }) => response.writeHead(status, { "content-type": "text/plain" }).end(body),
         () => response.destroy(),
       );
@@ -36,7 +36,7 @@ export async function serveLogs(kubelets: readonly Kubelet[]): Promise<AsyncDisp
   };
 }
 
-async function answer({ node, attempts }: Kubelet, query: URLSearchParams): Promise<Answer> {
+async function handleLogRequest({ node, attempts }: Kubelet, query: URLSearchParams): Promise<LogResponse> {
   const previous = query.get("previous") === "true";
   const attempt = attempts().findLast(({ exit }) => !previous || exit !== undefined);
   if (attempt === undefined) {

@@ -120,7 +120,7 @@ async function removeSurplus(round: Round): Promise<void> {
     await api.admin("DELETE", pathOf(round, "persistentvolumeclaims", claim.metadata.name));
 }
 
-/** As the real controller, it waits only for the pods that it has replaced, and asks no disruption budget. */
+/** As the real controller, it waits only for the pods that it has replaced, and checks no disruption budget. */
 async function rollNext(round: Round): Promise<void> {
   const { set, pods, update } = round;
   for (let ordinal = (set.spec.replicas ?? 1) - 1; ordinal >= partitionOf(set); ordinal--) {

@@ -11,26 +11,26 @@ import { manualWorld } from "./world.ts";
 const NAME = "vault-internal.vault.svc";
 const QUESTION: DnsQuestion = { name: NAME, record: "A", port: 8200, scheme: "https", refresh: 30_000 };
 
-type Answers = { readonly [Kind in keyof DnsResolver]?: Awaited<ReturnType<DnsResolver[Kind]>> | string };
+type DnsResponses = { readonly [Kind in keyof DnsResolver]?: Awaited<ReturnType<DnsResolver[Kind]>> | string };
 
-/** A resolver that gives one answer, or fails with a code; it knows one name. */
-function resolverOf(answers: Answers): DnsResolver {
-  const answer = async <T>(asked: string, given: T | string | undefined): Promise<T> => {
-    if (asked !== NAME || given === undefined) throw new Error(`the fake resolver does not expect ${asked}`);
-    if (typeof given === "string") throw Object.assign(new Error(`queryX ${given} ${asked}`), { code: given });
+/** A resolver that gives one response, or fails with a code; it knows one name. */
+function resolverOf(responses: DnsResponses): DnsResolver {
+  const respond = async <T>(requested: string, given: T | string | undefined): Promise<T> => {
+    if (requested !== NAME || given === undefined) throw new Error(`the fake resolver does not expect ${requested}`);
+    if (typeof given === "string") throw Object.assign(new Error(`queryX ${given} ${requested}`), { code: given });
     return await Promise.resolve(given);
   };
   return {
-    addresses: async (name) => await answer(name, answers.addresses),
-    services: async (name) => await answer(name, answers.services),
+    addresses: async (name) => await respond(name, responses.addresses),
+    services: async (name) => await respond(name, responses.services),
   };
 }
 
-async function poll(answers: Answers, question: Partial<DnsQuestion> = {}) {
+async function poll(responses: DnsResponses, question: Partial<DnsQuestion> = {}) {
   const manual = manualWorld();
   const discovery = createDnsDiscovery(
     { ...QUESTION, ...question },
-    { ...manual.world, resolver: resolverOf(answers) },
+    { ...manual.world, resolver: resolverOf(responses) },
   );
   await discovery.start();
   discovery.stop();
@@ -41,11 +41,11 @@ describe("a name that the DNS has lost", () => {
   it("is recalled if it was the host of an SRV record, which a restarted pod gets again", async () => {
     const { world, time } = manualWorld();
     const [first, second] = [0, 1].map((index) => ({ name: `vault-${index}.${NAME}`, port: 8200, priority: 0 }));
-    const answers = { services: [first, second].flatMap((record) => record ?? []) };
-    const discovery = createDnsDiscovery({ ...QUESTION, record: "SRV" }, { ...world, resolver: resolverOf(answers) });
+    const responses = { services: [first, second].flatMap((record) => record ?? []) };
+    const discovery = createDnsDiscovery({ ...QUESTION, record: "SRV" }, { ...world, resolver: resolverOf(responses) });
     await discovery.start();
 
-    answers.services.pop();
+    responses.services.pop();
     await time.advance(QUESTION.refresh);
     discovery.stop();
 
@@ -92,7 +92,7 @@ describe("discovery of addresses", () => {
     expect(nodes).toEqual([{ name: "10.0.0.7", address: "http://10.0.0.7:8210", serverName: "vault.example" }]);
   });
 
-  it("asks the machine's own resolver when it is given none", async () => {
+  it("queries the machine's own resolver when it is given none", async () => {
     const { world } = manualWorld();
     const discovery = createDnsDiscovery({ ...QUESTION, name: "localhost" }, world);
 
@@ -160,8 +160,8 @@ describe("services whose hosts prove themselves by a public certificate", () => 
   });
   const find = async (host: string, question: Partial<DnsQuestion> = {}) => {
     const { world } = manualWorld();
-    const asked: DnsQuestion = { ...QUESTION, name, record: "SRV", ...question };
-    const discovery = createDnsDiscovery(asked, { ...world, resolver: resolver(host) });
+    const requested: DnsQuestion = { ...QUESTION, name, record: "SRV", ...question };
+    const discovery = createDnsDiscovery(requested, { ...world, resolver: resolver(host) });
     await discovery.start();
     discovery.stop();
     return discovery.nodes().length;
@@ -182,18 +182,22 @@ describe("services whose hosts prove themselves by a public certificate", () => 
   );
 });
 
-describe("a DNS that does not answer well", () => {
+describe("a failing DNS server", () => {
   it.each([
-    { name: "no such name", answer: "ENOTFOUND", expected: "ENOTFOUND; check the name and that the service has pods" },
-    { name: "no addresses", answer: [], expected: "ENODATA; check the name and that the service has pods" },
-    { name: "a server that fails", answer: "ESERVFAIL", expected: "ESERVFAIL; check the name server" },
-    { name: "no server", answer: "EAI_AGAIN", expected: "EAI_AGAIN; check the name server" },
-  ])("leaves the last nodes in use when there is $name", async ({ answer, expected }) => {
+    {
+      name: "no such name",
+      response: "ENOTFOUND",
+      expected: "ENOTFOUND; check the name and that the service has pods",
+    },
+    { name: "no addresses", response: [], expected: "ENODATA; check the name and that the service has pods" },
+    { name: "a server that fails", response: "ESERVFAIL", expected: "ESERVFAIL; check the name server" },
+    { name: "no server", response: "EAI_AGAIN", expected: "EAI_AGAIN; check the name server" },
+  ])("leaves the last nodes in use when there is $name", async ({ response, expected }) => {
     const said: object[] = [];
     const { world, time } = manualWorld();
-    const answers: { addresses: Answers["addresses"] } = { addresses: v4("10.0.0.7") };
+    const responses: { addresses: DnsResponses["addresses"] } = { addresses: v4("10.0.0.7") };
     const resolver: DnsResolver = {
-      addresses: async (name) => await resolverOf(answers as Answers).addresses(name),
+      addresses: async (name) => await resolverOf(responses as DnsResponses).addresses(name),
       services: async () => await Promise.reject(new Error("not asked")),
     };
     const logger = { ...world.logger, warn: (_message: string, facts = {}) => void said.push(facts) };
@@ -201,7 +205,7 @@ describe("a DNS that does not answer well", () => {
     await discovery.start();
     const before = discovery.nodes();
 
-    answers.addresses = answer;
+    responses.addresses = response;
     await time.advance(30_000);
 
     expect(discovery.nodes()).toBe(before);

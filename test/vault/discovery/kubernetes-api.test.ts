@@ -19,7 +19,10 @@ afterAll(async () => await directory[Symbol.asyncDispose]());
 
 type Handler = (response: ServerResponse, request: ReceivedRequest) => void;
 
-/** A server that answers as a test says, and the API opened on it. The client speaks plain HTTP only where TLS is not checked. */
+/**
+ * A server that responds as a test says, and the API opened on it. The client speaks plain HTTP only where TLS is not
+ * checked.
+ */
 async function open(handle: Handler): Promise<AsyncDisposable & { readonly api: PodApi; readonly server: RawServer }> {
   const server = await startRawServer(handle);
   const api = await openKubernetesApi({
@@ -48,7 +51,7 @@ const podObject = (name: string, version: string, status: object = { podIP: "10.
   status,
 });
 
-/** Answers a watch with these lines and leaves it open. */
+/** Responds to a watch with these lines and leaves it open. */
 function stream(...lines: unknown[]): Handler {
   return (response) => {
     response.writeHead(200, { "content-type": "application/json" });
@@ -69,7 +72,7 @@ async function watch(handle: Handler) {
 }
 
 describe("a list of pods", () => {
-  it("asks for the pods of one namespace by labels, with the token, and takes what it understands", async () => {
+  it("requests the pods of one namespace by labels, with the token, and takes what it understands", async () => {
     const items = [podObject("vault-0", "1"), podObject("vault-1", "2", {}), { metadata: {} }];
     await using opened = await open(json(200, { kind: "PodList", metadata: { resourceVersion: "9" }, items }));
 
@@ -101,7 +104,7 @@ describe("a list of pods", () => {
       why: "answered 429; check the API server's log",
     },
     { name: "a broken server", status: 500, reason: "server-error", why: "answered 500; check the API server's log" },
-  ])("says what to do about $name, and nothing of the answer's text", async ({ status, reason, why }) => {
+  ])("says what to do about $name, and nothing of the response's text", async ({ status, reason, why }) => {
     await using opened = await open(json(status, { message: "secret words" }));
 
     const error: unknown = await opened.api.list(never).catch((thrown: unknown) => thrown);
@@ -114,10 +117,10 @@ describe("a list of pods", () => {
   });
 
   it("ends with its signal while the server says nothing", async () => {
-    const asked = new AbortController();
-    await using opened = await open(() => asked.abort());
+    const controller = new AbortController();
+    await using opened = await open(() => controller.abort());
 
-    await expect(opened.api.list(asked.signal)).rejects.toMatchObject({ reason: "aborted" });
+    await expect(opened.api.list(controller.signal)).rejects.toMatchObject({ reason: "aborted" });
   });
 });
 
@@ -156,17 +159,17 @@ describe("a watch of pods", () => {
   });
 
   it("ends as one to be continued when the connection is cut in the middle of a line", async () => {
-    const { promise: answered, resolve: answer } = Promise.withResolvers<ServerResponse>();
+    const { promise: responded, resolve: respond } = Promise.withResolvers<ServerResponse>();
     await using opened = await open((response, request) => {
       stream({ type: "ADDED", object: podObject("vault-0", "6") }, '{"type":"DELETED","object":{"met')(
         response,
         request,
       );
-      answer(response);
+      respond(response);
     });
     const reported: PodChange[] = [];
     const listener = {
-      connected: () => void answered.then((response) => response.socket?.resetAndDestroy()),
+      connected: () => void responded.then((response) => response.socket?.resetAndDestroy()),
       changed: (change: PodChange) => void reported.push(change),
     };
 

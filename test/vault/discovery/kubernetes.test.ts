@@ -20,7 +20,7 @@ type Watch = {
   readonly end: (end: WatchEnd | Error) => void;
 };
 
-/** An API whose lists and watches answer when and what a test says. */
+/** An API for which a test controls when and how lists and watches respond. */
 function scripted() {
   const manual = manualWorld();
   const lists: (readonly string[] | Error)[] = [];
@@ -28,10 +28,10 @@ function scripted() {
   let listed = 0;
   const api: PodApi = {
     list: async () => {
-      const answer = lists[listed++];
-      if (answer === undefined) throw new Error("listed more often than the test expects");
-      if (answer instanceof Error) throw answer;
-      return await Promise.resolve({ pods: answer.map(pod), version: `list-${listed}` });
+      const response = lists[listed++];
+      if (response === undefined) throw new Error("listed more often than the test expects");
+      if (response instanceof Error) throw response;
+      return await Promise.resolve({ pods: response.map(pod), version: `list-${listed}` });
     },
     watch: async (from, listener, signal) => {
       const { promise, resolve, reject } = Promise.withResolvers<WatchEnd>();

@@ -6,16 +6,16 @@ import { failure, manualWorld } from "./world.ts";
 const ONE = [{ name: "vault-0", address: "https://10.0.0.1:8200" }];
 const TWO = [...ONE, { name: "vault-1", address: "https://10.0.0.2:8200" }];
 
-type Answer = readonly DiscoveredNode[] | Error;
+type PollResult = readonly DiscoveredNode[] | Error;
 
-/** A discovery that finds one answer after the other, every ten seconds. */
-function polled(...answers: Answer[]) {
+/** A discovery that finds one result after the other, every ten seconds. */
+function polled(...responses: PollResult[]) {
   const manual = manualWorld();
   let polls = 0;
   const poll = async (): Promise<readonly DiscoveredNode[]> => {
-    const answer = answers[polls++];
-    if (answer === undefined) throw new Error("looked more often than the test expects");
-    return await (answer instanceof Error ? Promise.reject(answer) : Promise.resolve(answer));
+    const response = responses[polls++];
+    if (response === undefined) throw new Error("looked more often than the test expects");
+    return await (response instanceof Error ? Promise.reject(response) : Promise.resolve(response));
   };
   const discovery = createPolledDiscovery({ kind: "dns", refreshMs: () => 10_000, poll }, manual.world);
   return { ...manual, discovery, looks: () => polls };

@@ -95,7 +95,7 @@ describe("discovery of raft's members", () => {
     expect(nodes.map(({ name }) => name)).toEqual(["vault-2"]);
   });
 
-  it("asks no stranger with its token, and finds nothing by its word", async () => {
+  it("sends its token to no other cluster, and takes no nodes from one", async () => {
     const { nodes, stale, asked, logged } = await poll({ members: [member("evil", "evil:8201")], said: "id-2" });
 
     expect({ nodes, stale, asked }).toEqual({ nodes: [], stale: true, asked: [] });

@@ -56,7 +56,7 @@ describeWith(["etcd", "kube-apiserver", "openssl", "vault"], "nodes that are dis
     expect(await samples("node_certificate_name_mismatch")).toBe("0 0 0");
   });
 
-  it("do not answer while their pod is away, and are followed to its new address", async () => {
+  it("do not respond while their pod is unavailable, and are followed to its new address", async () => {
     const before = prod().node(last).address;
 
     await scale(2);

@@ -5,8 +5,12 @@ import { createVaultNode } from "../../../src/vault/node.ts";
 import { createVaultTransport } from "../../../src/vault/transport.ts";
 import { json, startRawServer } from "../raw-server.ts";
 
-/** Reads an endpoint from a server that answers this. */
-async function answered<T>(read: (transport: VaultTransport) => Promise<T>, code: number, body: unknown): Promise<T> {
+/** Reads an endpoint from a server that returns this. */
+async function readWithResponse<T>(
+  read: (transport: VaultTransport) => Promise<T>,
+  code: number,
+  body: unknown,
+): Promise<T> {
   await using server = await startRawServer(json(code, body));
   const transport = createVaultTransport({ node: { name: "vault-0", address: server.address }, tokens: {} });
   try {
@@ -53,7 +57,10 @@ describe("sys/health", () => {
       read: { removedFromCluster: true, haConnectionHealthy: undefined, enterprise: true },
     },
   ])("is read from $name", async ({ code, body, read }) => {
-    expect(await answered(readSysHealth, code, { ...HEALTH, ...body })).toMatchObject({ statusCode: code, ...read });
+    expect(await readWithResponse(readSysHealth, code, { ...HEALTH, ...body })).toMatchObject({
+      statusCode: code,
+      ...read,
+    });
   });
 });
 
@@ -65,10 +72,14 @@ describe("sys/seal-status", () => {
     { name: "a node that was removed", body: { removed_from_cluster: true }, removed: true },
     { name: "a node that was not removed", body: { removed_from_cluster: false }, removed: false },
   ])("is read from $name", async ({ body, removed }) => {
-    const seal = await answered(async (transport) => await createVaultNode(transport, "raft-0").sealStatus(), 200, {
-      ...SEAL,
-      ...body,
-    });
+    const seal = await readWithResponse(
+      async (transport) => await createVaultNode(transport, "raft-0").sealStatus(),
+      200,
+      {
+        ...SEAL,
+        ...body,
+      },
+    );
 
     expect(seal).toMatchObject({ threshold: 3, shares: 5, progress: 1, nonce: "n-1" });
     expect(seal.removedFromCluster).toBe(removed);
@@ -84,15 +95,15 @@ describe("sys/leader", () => {
   ])("reports since when the node leads: $name", async ({ activeTime, told }) => {
     const body = { ha_enabled: true, is_self: told !== undefined, active_time: activeTime };
 
-    expect(await answered(readSysLeader, 200, body)).toMatchObject({ activeTime: told, leaderAddress: "" });
+    expect(await readWithResponse(readSysLeader, 200, body)).toMatchObject({ activeTime: told, leaderAddress: "" });
   });
 
   it("remembers since when it found a server without high availability serving, until it is found sealed", async () => {
     const seen: SeenServing = { since: undefined };
     const poll = async (health: object) => {
-      const answers = { "/v1/sys/leader": { ha_enabled: false }, "/v1/sys/health": { ...HEALTH, ...health } };
+      const responses = { "/v1/sys/leader": { ha_enabled: false }, "/v1/sys/health": { ...HEALTH, ...health } };
       await using server = await startRawServer((response, request) => {
-        const body = answers[request.url as keyof typeof answers];
+        const body = responses[request.url as keyof typeof responses];
         json(200, body)(response, request);
       });
       const transport = createVaultTransport({ node: { name: "vault-0", address: server.address }, tokens: {} });

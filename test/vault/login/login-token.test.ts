@@ -10,7 +10,7 @@ const MINUTE = 60_000;
 const HOUR = 60 * MINUTE;
 
 describe("logging in", () => {
-  it("happens at the first read, once for all who ask at the same time, and never again for later reads", async () => {
+  it("happens at the first read, once for all concurrent callers, and never again for later reads", async () => {
     const { token, world } = begin();
     expect(world.calls).toEqual([]);
 
@@ -159,7 +159,7 @@ describe("renewing", () => {
     expect(world.calledTimes("renew")).toBe(0);
   });
 
-  it("is never asked for a token that never expires", async () => {
+  it("is never requested for a token that never expires", async () => {
     const { token, world, time } = begin();
     world.ttlMs = 0;
     await token.read();

@@ -69,10 +69,10 @@ describeWith(["openbao", "openssl"], "logging in to a real OpenBao", () => {
 
   const call = async (method: string, path: string, body?: unknown, token?: string): Promise<unknown> => {
     const given = token === undefined ? [body] : [body, token];
-    const answer = await bao.call(await bao.activeNode(), method, path, ...(given as [unknown, string?]));
-    if (answer.statusCode >= 300)
-      throw new Error(`${path} was answered ${answer.statusCode}: ${JSON.stringify(answer.body)}`);
-    return answer.body;
+    const response = await bao.call(await bao.activeNode(), method, path, ...(given as [unknown, string?]));
+    if (response.statusCode >= 300)
+      throw new Error(`${path} was answered ${response.statusCode}: ${JSON.stringify(response.body)}`);
+    return response.body;
   };
   const put = async (path: string, body: object = {}): Promise<unknown> => await call("POST", path, body);
 
@@ -263,7 +263,7 @@ describeWith(["openbao", "openssl"], "logging in to a real OpenBao", () => {
       });
     });
 
-    it.each(NAMESPACED_READS)("agrees with OpenBao, which answers %s in a namespace", async (path) => {
+    it.each(NAMESPACED_READS)("agrees with OpenBao, which serves %s in a namespace", async (path) => {
       expect(isRootOnly(path.split("?")[0] ?? "")).toBe(false);
       expect((await inNamespace(path)).statusCode).toBeLessThan(405);
       expect((await inNamespace(path)).statusCode).not.toBe(400);
@@ -290,7 +290,7 @@ const SERVICE_ACCOUNT = {
   "kubernetes.io/serviceaccount/service-account.uid": "uid-1",
 };
 
-/** Answers TokenReview as a Kubernetes API server does for one service account, and nothing else. */
+/** Responds to TokenReview as a Kubernetes API server does for one service account, and nothing else. */
 async function startReviewer(): Promise<AsyncDisposable & { readonly address: string }> {
   const server = createServer((request, response) => {
     const known = request.method === "POST" && request.url === "/apis/authentication.k8s.io/v1/tokenreviews";

@@ -12,8 +12,8 @@ export function fakeOperator(cluster: () => VaultCluster, kind: Operator["kind"]
   };
 }
 
-/** An operator that nobody is to ask. */
-export const unaskedOperator: Operator = {
+/** An operator that must not be called. */
+export const unusedOperator: Operator = {
   kind: "none",
   describe: () => "nobody is to ask this",
   open: async () => await Promise.reject(new Error("no call is approved here")),

@@ -8,7 +8,7 @@ import { recordingLogger } from "../../app/recording-logger.ts";
 import { createManualTime, type ManualTime } from "../../runs/runner/manual-time.ts";
 import { fakeNode } from "../fake-node.ts";
 
-/** What a fake node does; `frozen` answers nobody, `gone` refuses connections. */
+/** What a fake node does; `frozen` never responds, `gone` refuses connections. */
 export type MintNodeState = "active" | "standby" | "sealed" | "frozen" | "gone";
 
 /** MintWorld is a Vault of fake transports that mints and revokes, with everything that can go wrong with it. Unknown requests are refused. */
@@ -18,16 +18,16 @@ export type MintWorld = {
   readonly log: ReturnType<typeof recordingLogger>["entries"];
   /** Every request but `sys/health`, as `node POST path`. */
   readonly calls: string[];
-  /** The bodies of all tokens that were asked for. */
+  /** The bodies of all tokens that were requested. */
   readonly asked: unknown[];
   readonly nodes: Record<string, MintNodeState>;
-  /** What is given instead of what was asked for. */
+  /** What is given instead of what was requested. */
   given: Readonly<Record<string, unknown>>;
   /** What the login gives. */
   loginSeconds: number;
   /** Fails the next calls to a path; each is taken once. */
   readonly failures: { readonly path: string; readonly reason: FailureReason; readonly after?: () => void }[];
-  /** Answers a revocation well and does nothing. */
+  /** Accepts a revocation and does nothing. */
   revokesNothing: boolean;
   /** Nodes that do not know of the tokens yet. */
   readonly behind: Set<string>;
@@ -75,14 +75,14 @@ function fakeTransport(nodeName: string, world: MintWorld): VaultTransport {
   return {
     nodeName,
     address: `http://${nodeName}:8200`,
-    request: async (request) => await answer(nodeName, request, world),
+    request: async (request) => await handleRequest(nodeName, request, world),
     stream: async () => await Promise.reject(new Error("nothing is streamed here")),
     probeListener: async () => await Promise.reject(new Error("nobody looks at a listener here")),
     close: async () => {},
   };
 }
 
-async function answer(node: string, request: VaultRequest, world: MintWorld): Promise<VaultResponse> {
+async function handleRequest(node: string, request: VaultRequest, world: MintWorld): Promise<VaultResponse> {
   const { path } = request;
   if (request.signal?.aborted === true) throw failed(node, path, "aborted");
   if (world.nodes[node] === "gone") throw failed(node, path, "unreachable");
@@ -95,10 +95,10 @@ async function answer(node: string, request: VaultRequest, world: MintWorld): Pr
     failure.after?.();
     throw failed(node, path, failure.reason);
   }
-  return ok(answerBody(node, request, world));
+  return ok(responseBody(node, request, world));
 }
 
-/** Nobody answers until the call's time is over, or whoever asked gives up. */
+/** Hangs until the call times out or is aborted. */
 async function never(node: string, { path, timeoutMs = 5000, signal }: VaultRequest, { time }: MintWorld) {
   const { promise, reject } = Promise.withResolvers<never>();
   const cancel = time.timers.after(timeoutMs, () => reject(failed(node, path, "timeout")));
@@ -116,7 +116,7 @@ function health(state: MintNodeState): VaultResponse {
   return { statusCode: sealed ? 503 : standby ? 429 : 200, headers: {}, text: "", body };
 }
 
-function answerBody(node: string, { path, token, body }: VaultRequest, world: MintWorld): unknown {
+function responseBody(node: string, { path, token, body }: VaultRequest, world: MintWorld): unknown {
   const text = token instanceof Secret ? token.reveal() : "";
   const known = world.living.has(text) && !world.behind.has(node);
   switch (path) {

@@ -9,7 +9,7 @@ const CALL: OperatorCall = { action: "vault.step-down", run: "run-7f2", step: "h
 const CREATE = "auth/token/create/sealwatch-operator";
 
 describe("opening the credential of an approved call", () => {
-  it("logs in and asks for exactly the action's policy and the step's time, in Vault's audit log under the run's name", async () => {
+  it("logs in and requests exactly the action's policy and the step's time, in Vault's audit log under the run's name", async () => {
     const world = createMintWorld();
     await world.operator.open(CALL, {});
     expect(world.calls).toEqual(["vault-0 POST auth/approle/login", `vault-0 POST ${CREATE}`]);
@@ -35,13 +35,13 @@ describe("opening the credential of an approved call", () => {
     );
   });
 
-  it("asks for whole seconds, as Vault counts, and takes them", async () => {
+  it("requests whole seconds, as Vault counts, and takes them", async () => {
     const world = createMintWorld();
     await world.operator.open({ ...CALL, ttlMs: 1400 }, {});
     expect(world.asked).toMatchObject([{ ttl: "2s", explicit_max_ttl: "2s" }]);
   });
 
-  it("takes less time than asked for: Vault's own limits may cut it", async () => {
+  it("takes less time than requested: Vault's own limits may cut it", async () => {
     const world = createMintWorld();
     world.given = { lease_duration: 5 };
     await expect(world.operator.open(CALL, {})).resolves.toBeDefined();
@@ -194,7 +194,7 @@ describe("ending the credential of an approved call", () => {
     expect(world.time.pending()).toBe(0);
   });
 
-  it("happens once, however often it is asked for", async () => {
+  it("happens once, however often it is requested", async () => {
     const world = createMintWorld();
     const session = await world.operator.open(CALL, {});
     const [first, second] = await Promise.all([session.end(), session.end()]);
@@ -214,7 +214,7 @@ describe("ending the credential of an approved call", () => {
     expect(await ending).toEqual({ ...VERIFIED, text: VERIFIED.text.replace("vault-0", "vault-2") });
   });
 
-  it("is proved when the first revocation went through and only its answer was lost", async () => {
+  it("is proved when the first revocation went through and only its response was lost", async () => {
     const world = createMintWorld();
     const session = await world.operator.open(CALL, {});
     world.failures.push({ path: "auth/token/revoke-self", reason: "timeout", after: () => world.living.clear() });
@@ -267,9 +267,9 @@ describe("ending the credential of an approved call", () => {
     expect(ended).toMatchObject({ revoked: "unverified", text: expect.stringContaining(why) });
     expect(ended).toMatchObject({ text: expect.stringMatching(/; it expires by 2023-11-14 22:13:50 UTC$/u) });
     expect(world.time.pending()).toBe(0);
-    // What was answered well is not asked again; only the look is repeated.
-    const answered = world.calls.filter((call) => call.endsWith("revoke-self") && world.revokesNothing);
-    expect(answered.length).toBeLessThan(2);
+    // A successful revocation is not sent again; only the check is repeated.
+    const accepted = world.calls.filter((call) => call.endsWith("revoke-self") && world.revokesNothing);
+    expect(accepted.length).toBeLessThan(2);
   });
 
   it("gives up at once when the login may not revoke itself, and names the line", async () => {

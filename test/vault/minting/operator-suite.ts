@@ -162,7 +162,7 @@ export function operatorSuite(product: ServerProduct): void {
   it("is in no log, no error and nothing that can be printed", async () => {
     const session = await world.cluster.operator.open(CALL, {});
     const node = await session.cluster.activeNode();
-    const failure = await failureOf(node.read({ path: "sys/mounts", token: "read", answer: anything }));
+    const failure = await failureOf(node.read({ path: "sys/mounts", token: "read", response: anything }));
     world.lie = (_, path) => (path === "sys/storage/raft/remove-peer" ? echo(minted(world)) : undefined);
     const echoed = await failureOf(node.change(peerRemoval("nobody")));
     world.lie = () => undefined;
@@ -349,7 +349,7 @@ export function operatorSuite(product: ServerProduct): void {
     const token = minted(world);
     for (const { name } of [...standbys, active]) await session.cluster.node(name).seal();
     const seals = world.exchanges.filter(({ path }) => path === "sys/seal");
-    // OpenBao's standbys answer 500 for some 100 ms, because they have not heard of the token yet: the call asks again.
+    // OpenBao's standbys return 500 for some 100 ms, because they have not heard of the token yet: the call retries.
     expect(seals.filter(({ statusCode }) => statusCode === 204).map(({ node }) => node)).toHaveLength(3);
     expect(seals.every((seal) => seal.token === token)).toBe(true);
     const { text, revoked } = await session.end();

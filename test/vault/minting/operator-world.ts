@@ -27,7 +27,7 @@ export type OperatorWorld = AsyncDisposable &
     readonly cluster: VaultCluster;
     readonly settings: Settings;
     readonly log: ReturnType<typeof recordingLogger>["entries"];
-    /** A call with the root token to whoever leads; throws unless it was answered well. */
+    /** A call with the root token to whoever leads; throws unless it succeeds. */
     readonly asRoot: (method: string, path: string, body?: object) => Promise<unknown>;
     /** A call with this token and nothing else, straight to a node. */
     readonly withToken: (token: string, method: string, path: string, node?: OpenBaoNode) => Promise<number>;
@@ -116,7 +116,7 @@ export async function startOperatorWorld(
     cleanup.add(cluster.close);
     const tokens = (): readonly string[] =>
       proxied.exchanges.flatMap(
-        ({ answer }) => /"client_token":"(?<token>[^"]+)"/u.exec(answer)?.groups?.["token"] ?? [],
+        ({ response }) => /"client_token":"(?<token>[^"]+)"/u.exec(response)?.groups?.["token"] ?? [],
       );
     return Object.assign(proxied, {
       bao,
@@ -164,9 +164,9 @@ export type RootTools = Pick<OperatorWorld, "asRoot" | "withToken" | "paste" | "
 export function rootTools(bao: OpenBaoCluster, directory: string): RootTools {
   const asRoot: RootTools["asRoot"] = async (method, path, body) =>
     await waitFor(`${path} answered`, async () => {
-      const answer = await bao.call(await bao.activeNode(), method, path, body);
-      if (answer.statusCode < 300) return answer.body ?? true;
-      throw new Error(`${path} was answered ${answer.statusCode}: ${JSON.stringify(answer.body)}`);
+      const response = await bao.call(await bao.activeNode(), method, path, body);
+      if (response.statusCode < 300) return response.body ?? true;
+      throw new Error(`${path} was answered ${response.statusCode}: ${JSON.stringify(response.body)}`);
     });
   return {
     asRoot,

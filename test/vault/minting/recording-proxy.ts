@@ -2,17 +2,17 @@ import { once } from "node:events";
 import { createServer, request, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 
-/** One request that went through, with what was answered. */
+/** One proxied request, with its response. */
 export type Exchange = {
   readonly node: string;
   readonly method: string;
   readonly path: string;
   readonly token: string | undefined;
   readonly statusCode: number;
-  readonly answer: string;
+  readonly response: string;
 };
 
-/** What a proxy answers by itself instead of passing a request on; undefined: it passes it on. */
+/** The proxy's own response in place of forwarding a request; undefined to forward it. */
 export type Lie = (
   method: string,
   path: string,
@@ -29,10 +29,10 @@ export async function startRecordingProxy(node: string, target: string, world: P
   const server = createServer((incoming, outgoing) => {
     const path = (incoming.url ?? "").replace("/v1/", "");
     const lie = world.lie(incoming.method ?? "", path);
-    const respond = (statusCode: number, answer: string): void => {
+    const respond = (statusCode: number, response: string): void => {
       const token = incoming.headers["x-vault-token"];
       const { method = "" } = incoming;
-      world.exchanges.push({ node, method, path, token: token?.toString(), statusCode, answer });
+      world.exchanges.push({ node, method, path, token: token?.toString(), statusCode, response });
     };
     if (lie === undefined) {
       forward(target, incoming, outgoing, respond);
@@ -59,18 +59,18 @@ function forward(
   target: string,
   incoming: IncomingMessage,
   outgoing: ServerResponse,
-  respond: (statusCode: number, answer: string) => void,
+  respond: (statusCode: number, response: string) => void,
 ): void {
   const options = { method: incoming.method, headers: incoming.headers, agent: false as const };
-  const onward = request(target + (incoming.url ?? ""), options, (answer) => {
+  const onward = request(target + (incoming.url ?? ""), options, (response) => {
     const chunks: Buffer[] = [];
-    answer.on("data", (chunk: Buffer) => chunks.push(chunk));
-    answer.on("end", () => {
+    response.on("data", (chunk: Buffer) => chunks.push(chunk));
+    response.on("end", () => {
       const body = Buffer.concat(chunks);
-      respond(answer.statusCode ?? 0, body.toString("utf8"));
-      outgoing.writeHead(answer.statusCode ?? 502, answer.headers).end(body);
+      respond(response.statusCode ?? 0, body.toString("utf8"));
+      outgoing.writeHead(response.statusCode ?? 502, response.headers).end(body);
     });
-    answer.on("error", () => outgoing.destroy());
+    response.on("error", () => outgoing.destroy());
   });
   onward.on("error", () => outgoing.destroy());
   outgoing.on("close", () => onward.destroy());

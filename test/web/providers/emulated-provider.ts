@@ -12,10 +12,10 @@ export type Vendor = {
   readonly scopes: Readonly<Record<string, readonly string[]>>;
   readonly idToken: object;
   readonly userinfo: object;
-  /** Its answer to a scope that it does not know. */
+  /** Its response to a scope that it does not know. */
   readonly unknownScope: Refusal;
   readonly refusal?: Refusal;
-  /** Answers in place of the real endpoint. */
+  /** Responses that override the real endpoints. */
   readonly endpoints?: Readonly<Record<string, readonly [status: number, body: object]>>;
 };
 
@@ -78,7 +78,7 @@ export async function startEmulatedProvider(vendor: Vendor) {
   const started = allowed.promise.then(async (redirectUri) => await createProvider(emulated, redirectUri));
   server.on("request", (request, response) => {
     emulated.paths.push(request.url?.split("?")[0] ?? "");
-    void started.then(async (provider) => await answer(provider, emulated.vendor, request, response));
+    void started.then(async (provider) => await handleRequest(provider, emulated.vendor, request, response));
   });
   return emulated;
 }
@@ -103,7 +103,7 @@ async function createProvider(emulated: { readonly issuer: string; readonly vend
   });
 }
 
-async function answer(provider: Provider, vendor: Vendor, request: IncomingMessage, response: ServerResponse) {
+async function handleRequest(provider: Provider, vendor: Vendor, request: IncomingMessage, response: ServerResponse) {
   const [status, body] = vendor.endpoints?.[request.url ?? ""] ?? [];
   if (status !== undefined)
     response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));

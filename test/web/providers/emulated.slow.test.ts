@@ -31,15 +31,18 @@ describe("the manual's recipe", () => {
     ["Entra ID", ENTRA_ID, false],
     ["Google", GOOGLE, false],
     ["Okta", OKTA, true],
-  ])("for %s signs bob in as an approver, and asks userinfo only for what is missing", async (name, vendor, asks) => {
-    await using site = await start(name, vendor);
+  ])(
+    "for %s signs bob in as an approver, and queries userinfo only for what is missing",
+    async (name, vendor, queriesUserinfo) => {
+      await using site = await start(name, vendor);
 
-    const { text, paths } = await site.signIn();
+      const { text, paths } = await site.signIn();
 
-    expect(text).toMatch(BOB_APPROVES);
-    expect(text).toMatch(/Claims received email, .*sub/u);
-    expect(paths.includes("/me")).toBe(asks);
-  });
+      expect(text).toMatch(BOB_APPROVES);
+      expect(text).toMatch(/Claims received email, .*sub/u);
+      expect(paths.includes("/me")).toBe(queriesUserinfo);
+    },
+  );
 });
 
 describe("at Entra ID", () => {

@@ -52,8 +52,8 @@ describeWith(["keycloak"], "the manual's recipe at a real Keycloak", () => {
     const { html } = await newVisitor()(`${address}/realms/master/protocol/openid-connect/token`, { form });
     const { access_token: token } = JSON.parse(html) as { access_token: string };
     const headers = { Authorization: `Bearer ${token}`, "Content-Type": "application/json" };
-    const answer = await fetch(`${address}/admin/${path}`, { method: "POST", headers, body: JSON.stringify(body) });
-    if (!answer.ok) throw new Error(`cannot create ${path}: ${await answer.text()}`);
+    const response = await fetch(`${address}/admin/${path}`, { method: "POST", headers, body: JSON.stringify(body) });
+    if (!response.ok) throw new Error(`cannot create ${path}: ${await response.text()}`);
   }
 
   beforeAll(async () => {

@@ -4,22 +4,22 @@ type Sent = { readonly form?: Record<string, string>; readonly headers?: Record<
 export function newVisitor() {
   const cookies = new Map<string, string>();
   const visit = async (url: string, { form, headers }: Sent = {}): Promise<Visited> => {
-    const answer = await fetch(url, {
+    const response = await fetch(url, {
       redirect: "manual",
       headers: { Cookie: [...cookies.values()].join("; "), Origin: new URL(url).origin, ...headers },
       ...(form && { method: "POST", body: new URLSearchParams(form) }),
     });
-    for (const [pair = ""] of answer.headers.getSetCookie().map((line) => line.split(";"))) {
+    for (const [pair = ""] of response.headers.getSetCookie().map((line) => line.split(";"))) {
       const [name = "", value] = pair.split("=");
       // A browser drops a larger cookie.
       if (value === "" || pair.length > 4096) cookies.delete(name);
       else cookies.set(name, pair);
     }
-    const html = await answer.text();
-    const next = answer.headers.get("Location");
+    const html = await response.text();
+    const next = response.headers.get("Location");
     if (next !== null) return await visit(new URL(next, url).href);
     const text = html.replaceAll(/<style>[^]*<\/style>|<[^>]*>/gu, " ").replaceAll("&#39;", "'");
-    return { url, status: answer.status, html, text: text.replaceAll(/\s+/gu, " ") };
+    return { url, status: response.status, html, text: text.replaceAll(/\s+/gu, " ") };
   };
   return visit;
 }

@@ -16,7 +16,7 @@ const OPEN: WebConfig = {
   headers: {},
   users: new Map(),
   rateLimit: undefined,
-  asksForHttp2: false,
+  wantsHttp2: false,
   files: [],
   warnings: [],
 };
@@ -61,25 +61,25 @@ describe("/-/ready of a server with users", () => {
   }
 
   it.each(["/-/ready", "/watch/-/ready"])("says at %s why a part is down only after a login", async (path) => {
-    const ask = await startReady({});
+    const request = await startReady({});
 
-    expect(await ask(path)).toEqual(ANONYMOUS);
-    expect(await ask(path, login("prometheus", "wrong"))).toEqual(ANONYMOUS);
-    expect(await ask(path, login("prometheus", PASSWORD))).toEqual([200, `ready\n${PART}\n`]);
+    expect(await request(path)).toEqual(ANONYMOUS);
+    expect(await request(path, login("prometheus", "wrong"))).toEqual(ANONYMOUS);
+    expect(await request(path, login("prometheus", PASSWORD))).toEqual([200, `ready\n${PART}\n`]);
   });
 
-  it("checks no password beyond the rate limit, and still answers", async () => {
-    const ask = await startReady({ rateLimit: { intervalMs: 1000, burst: 1 } });
+  it("checks no password beyond the rate limit, and still responds", async () => {
+    const request = await startReady({ rateLimit: { intervalMs: 1000, burst: 1 } });
 
-    await ask("/-/ready", login("prometheus", "guess"));
+    await request("/-/ready", login("prometheus", "guess"));
 
-    expect(await ask("/-/ready", login("prometheus", PASSWORD))).toEqual(ANONYMOUS);
+    expect(await request("/-/ready", login("prometheus", PASSWORD))).toEqual(ANONYMOUS);
   });
 
   it("opens nothing else below the path of externalUrl", async () => {
-    const ask = await startReady({});
+    const request = await startReady({});
 
-    expect((await ask("/watch/-/reload", { method: "POST" }))[0]).toBe(401);
+    expect((await request("/watch/-/reload", { method: "POST" }))[0]).toBe(401);
   });
 });
 
@@ -131,7 +131,7 @@ describe("a server with users", () => {
     expect((await fetch(url)).headers.get("x-content-type-options")).toBe("nosniff");
   });
 
-  it.each(["/alertmanager", "/-/healthy", "/-/ready"])("asks for no login on %s", async (path) => {
+  it.each(["/alertmanager", "/-/healthy", "/-/ready"])("requires no login on %s", async (path) => {
     const { url } = await start({ users });
 
     expect((await fetch(url + path)).status).toBe(200);
@@ -149,7 +149,7 @@ describe("a server with users", () => {
 });
 
 describe("a server with headers", () => {
-  it("adds them to every answer, over its own", async () => {
+  it("adds them to every response, over its own", async () => {
     const { url } = await start({
       headers: { "X-Frame-Options": "sameorigin", "Strict-Transport-Security": "max-age=1" },
     });

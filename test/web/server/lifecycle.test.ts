@@ -14,26 +14,26 @@ async function start(options: Partial<LifecycleOptions>): Promise<string> {
   return server.address;
 }
 
-async function ask(url: string, init: RequestInit = {}): Promise<readonly [number, string]> {
+async function request(url: string, init: RequestInit = {}): Promise<readonly [number, string]> {
   const response = await fetch(url, init);
   return [response.status, await response.text()];
 }
 
 describe("GET /-/healthy and /-/ready", () => {
-  it("is healthy while it answers at all", async () => {
+  it("is healthy while it responds at all", async () => {
     const url = await start({ ready: () => ({ ready: false, why: "the store is locked" }) });
 
-    expect(await ask(`${url}/-/healthy`)).toEqual([200, "healthy\n"]);
+    expect(await request(`${url}/-/healthy`)).toEqual([200, "healthy\n"]);
   });
 
   it("is ready when the readiness check says so", async () => {
-    expect(await ask(`${await start({})}/-/ready`)).toEqual([200, "ready\n"]);
+    expect(await request(`${await start({})}/-/ready`)).toEqual([200, "ready\n"]);
   });
 
   it("explains why it is not ready", async () => {
     const url = await start({ ready: () => ({ ready: false, why: "the store is locked" }) });
 
-    expect(await ask(`${url}/-/ready`)).toEqual([503, "not ready: the store is locked\n"]);
+    expect(await request(`${url}/-/ready`)).toEqual([503, "not ready: the store is locked\n"]);
   });
 });
 
@@ -47,14 +47,14 @@ describe("/-/reload", () => {
       },
     });
 
-    expect(await ask(`${url}/-/reload`, { method })).toEqual([200, "reloaded\n"]);
+    expect(await request(`${url}/-/reload`, { method })).toEqual([200, "reloaded\n"]);
     expect(count).toBe(1);
   });
 
-  it("answers what was wrong", async () => {
+  it("responds with the errors", async () => {
     const url = await start({ reload: async () => ["a.yaml:3:1: unknown key", "b.yaml:1:1: cannot be read"] });
 
-    expect(await ask(`${url}/-/reload`, { method: "POST" })).toEqual([
+    expect(await request(`${url}/-/reload`, { method: "POST" })).toEqual([
       500,
       "not everything was reloaded; the last good set stays:\na.yaml:3:1: unknown key\nb.yaml:1:1: cannot be read\n",
     ]);
@@ -77,12 +77,12 @@ describe("/-/reload", () => {
   ])("recognises $name by what its browser sends: $status", async ({ headers, status }) => {
     const url = await start({});
 
-    expect((await ask(`${url}/-/reload`, { method: "POST", headers }))[0]).toBe(status);
+    expect((await request(`${url}/-/reload`, { method: "POST", headers }))[0]).toBe(status);
   });
 
   it("lets our own pages", async () => {
     const url = await start({});
 
-    expect((await ask(`${url}/-/reload`, { method: "POST", headers: { Origin: url } }))[0]).toBe(200);
+    expect((await request(`${url}/-/reload`, { method: "POST", headers: { Origin: url } }))[0]).toBe(200);
   });
 });

@@ -52,7 +52,7 @@ describe("an HTTP probe", () => {
     expect(elsewhere.seen).toEqual([]);
   });
 
-  it("does not wait for the end of an answer that never ends", async () => {
+  it("does not wait for an endless response body", async () => {
     const endless = faults.find(({ name }) => name.startsWith("never ends its answer"));
     await using server = await (endless as (typeof faults)[number]).start();
     expect(await probesOf(server.address).probe("website", { signal: NEVER })).toMatchObject({
@@ -99,12 +99,12 @@ describe("an HTTP probe", () => {
     const probes = probesOf(server.address);
     await expect(probes.probe("website", { signal: AbortSignal.abort() })).rejects.toMatchObject({ reason: "aborted" });
     const abort = new AbortController();
-    const asked = probes.probe("website", { signal: abort.signal });
+    const pending = probes.probe("website", { signal: abort.signal });
     abort.abort();
-    await expect(asked).rejects.toMatchObject({ reason: "aborted", retryable: true });
+    await expect(pending).rejects.toMatchObject({ reason: "aborted", retryable: true });
   });
 
-  it("asks only what is configured, and says which name was meant", async () => {
+  it("probes only what is configured, and says which name was meant", async () => {
     await using server = await startListener();
     const probes = probesOf(server.address);
     expect(probes.names).toEqual(["website"]);

@@ -24,7 +24,7 @@ function routerWith(set: (router: Router) => void): Router {
   return router;
 }
 
-describe("an answer", () => {
+describe("a response", () => {
   it("tells browsers to load nothing, frame nothing, keep nothing, and not what made it", async () => {
     const { address } = await start(
       routerWith((router) => router.get("/x", (_request, response) => void response.send("x"))),
@@ -55,8 +55,8 @@ describe("an answer", () => {
       ),
     );
     const headers = { "content-type": "application/json" };
-    const answer = await fetch(`${address}/x`, { method: "POST", headers, body: '{"a":1}' });
-    expect(await answer.json()).toEqual({ body: "undefined" });
+    const reply = await fetch(`${address}/x`, { method: "POST", headers, body: '{"a":1}' });
+    expect(await reply.json()).toEqual({ body: "undefined" });
   });
 });
 
@@ -68,22 +68,22 @@ describe("a path that no router knows", () => {
       accept: "application/json",
       body: '{"error":"cannot GET /nowhere: there is no such page"}',
     },
-  ])("is answered with 404 $name", async ({ accept, body }) => {
+  ])("gets a 404 $name", async ({ accept, body }) => {
     const { address } = await start();
-    const answer = await fetch(`${address}/nowhere`, { headers: { accept } });
-    expect(answer.status).toBe(404);
-    expect(await answer.text()).toBe(body);
+    const reply = await fetch(`${address}/nowhere`, { headers: { accept } });
+    expect(reply.status).toBe(404);
+    expect(await reply.text()).toBe(body);
   });
 
-  it("is never answered as a page, whatever is in it", async () => {
+  it("never gets an HTML response, whatever is in it", async () => {
     const { address } = await start();
-    const answer = await fetch(`${address}/<script>alert(1)</script>`, { headers: { accept: "text/html" } });
-    expect(answer.headers.get("content-type")).toBe("text/plain; charset=utf-8");
+    const reply = await fetch(`${address}/<script>alert(1)</script>`, { headers: { accept: "text/html" } });
+    expect(reply.headers.get("content-type")).toBe("text/plain; charset=utf-8");
   });
 });
 
 describe("a router that throws", () => {
-  it("is logged with the reason, and the answer tells nothing of it", async () => {
+  it("is logged with the reason, and the response reveals nothing of it", async () => {
     const logged: { message: string; facts: LogFacts | undefined }[] = [];
     const logger = {
       ...silentLogger,
@@ -94,9 +94,9 @@ describe("a router that throws", () => {
         throw new FailureError({ reason: "timeout", message: "cannot read the inner thing", retryable: true });
       }),
     );
-    const answer = await fetch(`${(await start(failing, logger)).address}/x`);
-    expect(answer.status).toBe(500);
-    expect(await answer.text()).toBe("cannot GET /x: it failed; see sealwatch's log\n");
+    const reply = await fetch(`${(await start(failing, logger)).address}/x`);
+    expect(reply.status).toBe(500);
+    expect(await reply.text()).toBe("cannot GET /x: it failed; see sealwatch's log\n");
     expect(logged).toEqual([
       {
         message: "request failed",
@@ -109,9 +109,9 @@ describe("a router that throws", () => {
     const { address } = await start(
       routerWith((router) => router.get("/:id", (_request, response) => void response.send("x"))),
     );
-    const answer = await fetch(`${address}/%E0%A4%A`);
-    expect(answer.status).toBe(400);
-    expect(await answer.text()).toContain("the request is not well-formed");
+    const reply = await fetch(`${address}/%E0%A4%A`);
+    expect(reply.status).toBe(400);
+    expect(await reply.text()).toContain("the request is not well-formed");
   });
 });
 
@@ -181,13 +181,13 @@ describe("closing", () => {
     await Promise.all([once(idle, "close"), once(unused.resume(), "close")]);
     await expect(fetch(`${server.address}/slow`)).rejects.toThrow("fetch failed");
     release();
-    const [answer] = (await once(slow, "response")) as [IncomingMessage];
-    answer.resume();
-    expect(answer.statusCode).toBe(200);
+    const [reply] = (await once(slow, "response")) as [IncomingMessage];
+    reply.resume();
+    expect(reply.statusCode).toBe(200);
     await closed;
   });
 
-  it("may be asked twice", async () => {
+  it("may be called twice", async () => {
     const server = await startHttpServer({ listen: "127.0.0.1:0", routers: [] });
     await server.close();
     await expect(server.close()).resolves.toBeUndefined();

@@ -65,13 +65,13 @@ async function start(text: string) {
   return { url: server.address, warnings, change: async (changed: string) => void (next = await configOf(changed)) };
 }
 
-/** Asks with a connection of its own: the answer, or the code of the error. */
-async function ask(url: string, options: RequestOptions & { client?: string } = {}): Promise<string> {
+/** Sends a request on a new connection, and returns the response or the error code. */
+async function sendRequest(url: string, options: RequestOptions & { client?: string } = {}): Promise<string> {
   const { client, ...rest } = options;
   const shown = client === undefined ? {} : await shownBy(client);
-  const asking = request(url, { agent: false, ca: await readFile(ca.cert), ...shown, ...rest }).end();
+  const outgoing = request(url, { agent: false, ca: await readFile(ca.cert), ...shown, ...rest }).end();
   try {
-    const [response] = (await once(asking, "response")) as [AsyncIterable<Buffer>];
+    const [response] = (await once(outgoing, "response")) as [AsyncIterable<Buffer>];
     const chunks: Buffer[] = [];
     for await (const chunk of response) chunks.push(chunk);
     return Buffer.concat(chunks).toString("utf8");
@@ -103,7 +103,7 @@ describeWith(["openssl"], "a server with TLS", () => {
     const { url } = await start(TLS);
 
     expect(url).toMatch(/^https:\/\/127\.0\.0\.1:\d+$/u);
-    expect(await ask(url)).toBe("inside");
+    expect(await sendRequest(url)).toBe("inside");
     await expect(fetch(url.replace("https:", "http:"))).rejects.toThrow("fetch failed");
   });
 
@@ -115,7 +115,7 @@ describeWith(["openssl"], "a server with TLS", () => {
     await change(TLS.replaceAll("server.", "second."));
 
     expect(await nameOf()).toBe("CN=second");
-    expect(await ask(url)).toBe("inside");
+    expect(await sendRequest(url)).toBe("inside");
   });
 
   it.each([
@@ -172,7 +172,7 @@ describeWith(["openssl"], "a server with TLS", () => {
   });
 });
 
-describeWith(["openssl"], "a server that asks for client certificates", () => {
+describeWith(["openssl"], "a server that requests client certificates", () => {
   const policies = [
     { policy: "NoClientCert", ca: false, nobody: true, known: true, stranger: true },
     { policy: "RequestClientCert", ca: false, nobody: true, known: true, stranger: true },
@@ -185,10 +185,14 @@ describeWith(["openssl"], "a server that asks for client certificates", () => {
     const authority = row.ca ? "  client_ca_file: ca.crt\n" : "";
     const { url, warnings } = await start(`${TLS}  client_auth_type: ${row.policy}\n${authority}`);
 
-    const answers = [await ask(url), await ask(url, { client: "client" }), await ask(url, { client: "stranger" })];
+    const responses = [
+      await sendRequest(url),
+      await sendRequest(url, { client: "client" }),
+      await sendRequest(url, { client: "stranger" }),
+    ];
 
     const expected = [row.nobody, row.known, row.stranger];
-    expect(answers.map((answer) => answer === "inside")).toEqual(expected);
+    expect(responses.map((response) => response === "inside")).toEqual(expected);
     expect(warnings).toHaveLength(expected.filter((allowed) => !allowed).length);
   });
 
@@ -212,7 +216,7 @@ describeWith(["openssl"], "a server that asks for client certificates", () => {
       `${TLS}  client_auth_type: RequireAndVerifyClientCert\n  client_ca_file: ca.crt\n  client_allowed_sans: ${sans}\n`,
     );
 
-    expect((await ask(url, { client })) === "inside").toBe(allowed);
+    expect((await sendRequest(url, { client })) === "inside").toBe(allowed);
   });
 
   it("goes by a new client authority at the very next connection", async () => {
@@ -221,10 +225,10 @@ describeWith(["openssl"], "a server that asks for client certificates", () => {
     const { url, change } = await start(trusting("ca"));
 
     await change(trusting("strangers"));
-    expect(await ask(url, { client: "stranger" })).toBe("inside");
+    expect(await sendRequest(url, { client: "stranger" })).toBe("inside");
 
     await change(trusting("ca"));
-    expect(await ask(url, { client: "stranger" })).not.toBe("inside");
+    expect(await sendRequest(url, { client: "stranger" })).not.toBe("inside");
   });
 
   it("lets a withdrawn name in no more, nor by a session that it had", async () => {
@@ -235,11 +239,11 @@ describeWith(["openssl"], "a server that asks for client certificates", () => {
     const { session } = await handshake(url, { ...shown, maxVersion: "TLSv1.2" });
 
     await change(withSans("[other.example]"));
-    await ask(url, { client: "client" });
+    await sendRequest(url, { client: "client" });
 
     expect(session).toBeDefined();
     const again = { maxVersion: "TLSv1.2", ...(session === undefined ? {} : { session }) } as const;
-    expect((await ask(url, { client: "client", ...again })) === "inside").toBe(false);
+    expect((await sendRequest(url, { client: "client", ...again })) === "inside").toBe(false);
   });
 });
 

@@ -2,7 +2,7 @@ import type { Budget, Pod } from "../../../kubernetes/workload.ts";
 
 type Verdict = { readonly allows: boolean; readonly why: string };
 
-/** What the Eviction API will answer for this pod, by the rules of the API server. */
+/** Predicts the Eviction API's response for this pod, by the rules of the API server. */
 export function evaluateEviction(pod: Pod, budgets: readonly Budget[]): Verdict {
   const [budget, second] = budgets;
   if (budget === undefined) return { allows: true, why: `no PodDisruptionBudget covers ${pod.name}` };

@@ -41,7 +41,7 @@ const IDLE: Partial<Record<NodeReading["state"], string>> = {
 
 /**
  * Whether the cluster can do without a node for a while. A node that says that it takes no part is believed, which
- * needs no token and no leader. For every other the leader is asked, since a silent node may well be voting.
+ * needs no token and no leader. For every other the leader is queried, since an unreachable node may well be voting.
  */
 export async function readLossFacts(context: ActionContext, loss: Loss): Promise<readonly Precondition[]> {
   const { node } = loss;

@@ -32,7 +32,7 @@ export function podNameOf(context: ActionContext, node: string): string {
 /** What an action on a pod is about. A pod that is no known node's has its own name as `node`. */
 export type PodTarget = { readonly node: string; readonly pod: string; readonly claim: string };
 
-/** SAFETY: the guard asks raft about `node`, and the call goes to `pod`. Throws `refused` if the name is ambiguous. */
+/** SAFETY: the guard checks `node` in raft, and the call goes to `pod`. Throws `refused` if the name is ambiguous. */
 export function resolvePod(context: ActionContext, name: string): PodTarget {
   const { pods, statefulSet } = workloadOf(context).settings;
   const pod = podNameOf(context, name);
@@ -76,7 +76,7 @@ export function statefulSetText(context: ActionContext | undefined): string {
 
 const READ_ONLY = "kubernetes.readOnly is set, so sealwatch changes nothing in Kubernetes";
 
-/** Asks the API server, so that approvers are not asked for something that it will refuse. */
+/** Checks with the API server, so that approvers are not asked for something that it will refuse. */
 export async function readPermittedFact(context: ActionContext, call: KubernetesNeed): Promise<Precondition> {
   const workload = workloadOf(context);
   const name = "permitted";
@@ -84,8 +84,8 @@ export async function readPermittedFact(context: ActionContext, call: Kubernetes
   const { doubt } = workload.settings;
   if (doubt !== undefined) return { name, ok: false, value: "foreign", text: doubt };
   const grants = grantsFor([call], workload.settings);
-  const answers = await Promise.all(grants.map(async (grant) => await workload.may(grant, context)));
-  const missing = grants.filter((_, index) => answers[index] !== true).map(describeGrant);
+  const permissions = await Promise.all(grants.map(async (grant) => await workload.may(grant, context)));
+  const missing = grants.filter((_, index) => permissions[index] !== true).map(describeGrant);
   if (missing.length === 0) return { name, ok: true, value: "permitted", text: "sealwatch's Role permits it" };
   const text = `sealwatch's Role lacks ${missing.join(" and ")}; \`sealwatch policy kubernetes\` prints the whole Role`;
   return { name, ok: false, value: "missing", text };

@@ -88,7 +88,7 @@ export function findCauses(facts: LatencyFacts, slow: boolean): readonly Cause[]
   ];
 }
 
-/** True if authenticated reads get no answer while `sys/health` does. */
+/** True if authenticated reads get no response while `sys/health` does. */
 export function hangs({ own: { health, read } }: LatencyFacts): boolean {
   const healthMs = medianMs(health);
   return read.unanswered > read.ms.length && healthMs !== undefined && healthMs < SLOW.healthMs;
@@ -99,12 +99,12 @@ function hangingAudit(facts: LatencyFacts): Cause[] {
   if (!hangs(facts)) return [];
   const { health, read } = facts.own;
   const metrics = facts.worked === "unanswered" ? ", as did sys/metrics" : "";
-  const asked = read.unanswered + read.ms.length;
+  const requestCount = read.unanswered + read.ms.length;
   return [
     {
       cause: "audit",
       score: 0.9,
-      reason: `sys/health answered in ${whole(medianMs(health) ?? 0)} ms, but ${read.unanswered} of ${asked} authenticated reads timed out after 2 s${metrics}; only sys/health is not audited`,
+      reason: `sys/health answered in ${whole(medianMs(health) ?? 0)} ms, but ${read.unanswered} of ${requestCount} authenticated reads timed out after 2 s${metrics}; only sys/health is not audited`,
     },
   ];
 }

@@ -46,7 +46,7 @@ export type LeaderMetrics = {
   readonly residentBytes: number;
 };
 
-/** Our own requests to one node: the durations of the answered ones, and how many timed out. */
+/** Our own requests to one node: the durations of the completed ones, and how many timed out. */
 export type Timed = { readonly ms: readonly number[]; readonly unanswered: number };
 
 /**
@@ -102,7 +102,7 @@ export function averageMs({ count, ms }: Spent): number {
   return count === 0 ? 0 : ms / count;
 }
 
-/** Undefined if no request was answered. */
+/** Undefined if no request got a response. */
 export function medianMs({ ms }: Timed): number | undefined {
   return [...ms].sort((left, right) => left - right)[Math.floor(ms.length / 2)];
 }

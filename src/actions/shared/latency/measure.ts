@@ -42,7 +42,7 @@ export async function measureLatency(context: ActionContext): Promise<Measured> 
   const begun = clock.now();
   const [first, rounds, mounts, raftIdOf] = await Promise.all([
     takeReading(context, leader, others),
-    askInRounds(context, { leader, others, begun }),
+    probeInRounds(context, { leader, others, begun }),
     tryRead(context, async () => await leader.read(sysMounts, nodeRead(context))),
     readRaftIds(context, leader),
   ]);
@@ -81,7 +81,7 @@ async function readRaftIds(context: ActionContext, leader: VaultNode): Promise<(
   return ({ name, raftNodeId }) => pairs.find(({ node }) => node.name === name)?.member.nodeId ?? raftNodeId;
 }
 
-/** The metrics of all nodes that answered, at one moment. */
+/** The metrics of all nodes that responded, at one moment. */
 type Reading = {
   readonly at: number;
   readonly page: Totals | NoMetrics;
@@ -119,7 +119,7 @@ function bothOf(before: Totals | NoMetrics, after: Totals | NoMetrics, seconds: 
   return after.has("vault_core_handle_request_count") ? { before, after, seconds } : "refused";
 }
 
-type Asked = { readonly leader: VaultNode; readonly others: readonly VaultNode[]; readonly begun: number };
+type ProbeTargets = { readonly leader: VaultNode; readonly others: readonly VaultNode[]; readonly begun: number };
 type Rounds = {
   readonly health: Timed;
   readonly read: Timed;
@@ -127,19 +127,19 @@ type Rounds = {
   readonly observations: readonly InFlightSample[];
 };
 
-/** After two unanswered requests the result is clear, and more would only cost time. */
-const ENOUGH_UNANSWERED = 2;
+/** After two timeouts the result is clear, and more would only cost time. */
+const MAX_TIMEOUTS = 2;
 
 /**
  * Makes small requests in consecutive rounds, so that a hanging leader gets few of them and a hanging follower only
  * one.
  */
-async function askInRounds(context: ActionContext, { leader, others, begun }: Asked): Promise<Rounds> {
+async function probeInRounds(context: ActionContext, { leader, others, begun }: ProbeTargets): Promise<Rounds> {
   const [health, read] = [new Stopwatch(), new Stopwatch()];
   const theirs = others.map((node) => ({ node, watch: new Stopwatch() }));
   const observations: InFlightSample[] = [];
   for (let round = 0; round * ROUND_MS < ROUNDS_MS && context.clock.now() - begun < ROUNDS_MS; round++) {
-    if (read.timed().unanswered >= ENOUGH_UNANSWERED) break;
+    if (read.timed().unanswered >= MAX_TIMEOUTS) break;
     await pause(context, begun + round * ROUND_MS - context.clock.now());
     const [requests] = await Promise.all([
       tryRead(context, async () => await leader.read(sysInFlightReq, nodeRead(context))),
@@ -160,8 +160,8 @@ async function askInRounds(context: ActionContext, { leader, others, begun }: As
   return { health: health.timed(), read: read.timed(), followers, observations };
 }
 
-/** A failure with one of these reasons is still an answer, and is timed as one. */
-const ANSWERS: readonly FailureError["reason"][] = ["not-found", "rate-limited", "refused", "server-error"];
+/** A failure with one of these reasons is still a response, and is timed as one. */
+const RESPONSE_REASONS: readonly FailureError["reason"][] = ["not-found", "rate-limited", "refused", "server-error"];
 /** With these reasons the node is not serving, or serves nothing itself (HashiCorp's standbys). */
 const NOT_SERVING: readonly FailureError["reason"][] = [
   "sealed",
@@ -184,7 +184,7 @@ class Stopwatch {
     } catch (error) {
       if (context.signal.aborted || !(error instanceof FailureError) || error.reason === "denied") throw error;
       if (NOT_SERVING.includes(error.reason)) this.serves = false;
-      if (!ANSWERS.includes(error.reason)) {
+      if (!RESPONSE_REASONS.includes(error.reason)) {
         this.#unanswered++;
         return;
       }

@@ -37,7 +37,7 @@ export async function surveyMachine(settings: RestoreDrill, product: Product, en
   const directory = resolve(settings.directory ?? (env["TMPDIR"] || "/tmp"));
   const bwrap = await need(findBubblewrap(env));
   const path = await need(findServer(settings.program, product, env));
-  const program = bwrap === undefined || path === undefined ? undefined : await need(askVersion(bwrap, path));
+  const program = bwrap === undefined || path === undefined ? undefined : await need(readVersion(bwrap, path));
   const sealFile = settings.sealFile === undefined ? undefined : await need(readSealFile(settings.sealFile));
   await need(requireScratchSpace(directory));
   lacks.push(...(await findMissingInputs(settings, env)));
@@ -85,7 +85,7 @@ async function findProgram(name: string, env: Env): Promise<string | undefined> 
   return undefined;
 }
 
-async function askVersion(bwrap: string, path: string): Promise<Machine["program"]> {
+async function readVersion(bwrap: string, path: string): Promise<Machine["program"]> {
   const lines: string[] = [];
   const onLine = (line: string): void => void lines.push(line);
   const sandboxed = startSandbox({ bwrap, program: path, args: ["version"], onLine });

@@ -13,7 +13,7 @@ import { openTunnel, proxyFor, type ProxyVariables } from "../../../lib/wire/pro
 export type Relay = {
   /** The socket of an HTTP proxy. The server has no name service and no route, but Go's clients take a proxy. */
   readonly proxy: string;
-  /** Go asks no proxy for a loopback address, so each of those has a socket of its own. */
+  /** Go uses no proxy for a loopback address, so each of those has a socket of its own. */
   readonly loopback: readonly (Address & { readonly socket: string })[];
   readonly refused: () => readonly string[];
   readonly close: () => void;
@@ -31,7 +31,7 @@ type RelayOptions = {
 
 const CONNECT_MS = 10_000;
 
-/** Limits the refused addresses that are remembered: a copy may ask for one with each of its leases. */
+/** Limits the refused addresses that are remembered: a copy may request one with each of its leases. */
 const MOST_REFUSED = 20;
 
 export async function startRelay({ directory, allow, proxies }: RelayOptions): Promise<Relay> {
@@ -43,8 +43,8 @@ export async function startRelay({ directory, allow, proxies }: RelayOptions): P
     return socket.on("error", () => {}).once("close", () => sockets.delete(socket));
   };
   const open: Open = async (authority, isTls) => {
-    const asked = readListen(authority.toLowerCase());
-    const address = allowed.find(({ host, port }) => host === asked?.host && port === asked.port);
+    const requested = readListen(authority.toLowerCase());
+    const address = allowed.find(({ host, port }) => host === requested?.host && port === requested.port);
     if (address !== undefined) return track(await dial(address, isTls, proxies));
     if (refused.size < MOST_REFUSED) refused.add(authority);
     return undefined;
@@ -89,20 +89,20 @@ function createProxy(open: Open): Server {
     far.write(head);
     splice(near, far);
   };
-  const forward = async (asked: IncomingMessage, answer: ServerResponse): Promise<void> => {
-    const { hostname, port, pathname, search } = new URL(asked.url ?? "");
+  const forward = async (incoming: IncomingMessage, outgoing: ServerResponse): Promise<void> => {
+    const { hostname, port, pathname, search } = new URL(incoming.url ?? "");
     const far = await open(`${hostname}:${port === "" ? 80 : port}`, false);
-    if (far === undefined) return void answer.writeHead(403).end("Not in restoreDrill.allow");
-    const headers = { ...asked.headers, connection: "close" };
-    const onward = request({ createConnection: () => far, method: asked.method, path: pathname + search, headers });
-    asked.pipe(onward.on("error", () => answer.destroy()));
+    if (far === undefined) return void outgoing.writeHead(403).end("Not in restoreDrill.allow");
+    const headers = { ...incoming.headers, connection: "close" };
+    const onward = request({ createConnection: () => far, method: incoming.method, path: pathname + search, headers });
+    incoming.pipe(onward.on("error", () => outgoing.destroy()));
     const [response] = (await once(onward, "response")) as [IncomingMessage];
-    pipeline(response, answer.writeHead(response.statusCode ?? 502, response.headers), () => {});
+    pipeline(response, outgoing.writeHead(response.statusCode ?? 502, response.headers), () => {});
   };
-  return createHttpServer((asked, answer) => void forward(asked, answer).catch(() => answer.destroy())).on(
+  return createHttpServer((incoming, outgoing) => void forward(incoming, outgoing).catch(() => outgoing.destroy())).on(
     "connect",
-    (asked, near: Socket, head) =>
-      void tunnel(asked, near, head).catch(() =>
+    (incoming, near: Socket, head) =>
+      void tunnel(incoming, near, head).catch(() =>
         near.end("HTTP/1.1 502 Allowed, but sealwatch cannot reach it\r\n\r\n"),
       ),
   );

@@ -1,7 +1,7 @@
 import type { ClusterConfig } from "../../../config/sections/cluster.ts";
 import type { Grant } from "../../../lib/kubernetes-role.ts";
 
-/** A WebSocket begins with a GET, so the API server asks for `get`; since Kubernetes 1.35 it asks for `create` too. */
+/** A WebSocket begins with a GET, so the API server requires `get`; since Kubernetes 1.35 it requires `create` too. */
 const NEEDS = [
   { apiGroup: "networking.k8s.io", resource: "networkpolicies", verbs: ["create", "list", "delete"] },
   { apiGroup: "", resource: "pods", verbs: ["create", "list", "delete"] },

@@ -59,13 +59,13 @@ export async function openDrillNamespace(namespace: string, login: KubernetesLog
       return groups.some(({ name }) => name === "security.openshift.io");
     },
     templateOf: async (where, name, signal) => {
-      const asked = new client.AppsV1Api(until(signal)).readNamespacedStatefulSet({ namespace: where, name });
-      return (await unlessMissing(asked).catch(failing("get", "statefulsets", where)))?.spec?.template;
+      const pending = new client.AppsV1Api(until(signal)).readNamespacedStatefulSet({ namespace: where, name });
+      return (await unlessMissing(pending).catch(failing("get", "statefulsets", where)))?.spec?.template;
     },
     pods: async (signal) => (await core(signal).listNamespacedPod({ namespace }).catch(failing("list", "pods"))).items,
     policies: async (signal) => {
-      const asked = networking(signal).listNamespacedNetworkPolicy({ namespace });
-      return (await asked.catch(failing("list", "networkpolicies"))).items;
+      const pending = networking(signal).listNamespacedNetworkPolicy({ namespace });
+      return (await pending.catch(failing("list", "networkpolicies"))).items;
     },
     createPod: async (body, { signal, ...dry }) =>
       await core(signal)
@@ -79,8 +79,8 @@ export async function openDrillNamespace(namespace: string, login: KubernetesLog
       await unlessMissing(core(signal).deleteNamespacedPod({ namespace, name })).catch(failing("delete", "pods"));
     },
     deletePolicy: async (name, signal) => {
-      const asked = networking(signal).deleteNamespacedNetworkPolicy({ namespace, name });
-      await unlessMissing(asked).catch(failing("delete", "networkpolicies"));
+      const pending = networking(signal).deleteNamespacedNetworkPolicy({ namespace, name });
+      await unlessMissing(pending).catch(failing("delete", "networkpolicies"));
     },
   };
 }
@@ -91,8 +91,8 @@ function failure(grant: Grant): (error: unknown) => never {
   };
 }
 
-async function unlessMissing<T>(asked: Promise<T>): Promise<T | undefined> {
-  return await asked.catch((error: unknown) => {
+async function unlessMissing<T>(pending: Promise<T>): Promise<T | undefined> {
+  return await pending.catch((error: unknown) => {
     if (kubernetesStatusOf(error) !== 404) throw error;
     return undefined;
   });
@@ -110,7 +110,10 @@ const Rejection = z.object({
   }),
 });
 
-/** Only the answer tells a missing Role from a quota or an admission rule. It may quote the object, which has no secret. */
+/**
+ * Only the response distinguishes a missing Role from a quota or an admission rule. It may quote the object, which has
+ * no secret.
+ */
 function notAdmitted(resource: string, namespace: string): (error: unknown) => never {
   return (error) => {
     const said = Rejection.safeParse(error).data?.body;

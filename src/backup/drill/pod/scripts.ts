@@ -61,7 +61,7 @@ export function printSecrets(variables: readonly string[], hasSeal: boolean): re
   return shell([...values, hasSeal ? `cat ${SEAL_PATH}` : ":"].join(" && "));
 }
 
-/** Exits with 2 if an empty server answers there, and with 1 if none does. No variable may redirect it. */
+/** Exits with 2 if an empty server responds there, and with 1 if none does. No variable may redirect it. */
 export function probe(address: string, seconds: number): readonly string[] {
   const variables = `HOME=${SCRATCH} VAULT_CLIENT_TIMEOUT=${seconds} VAULT_MAX_RETRIES=0`;
   return shell(`exec env -i ${variables} ${PROGRAM} status -address="$1"`, address);

@@ -21,7 +21,7 @@ export type PodDrillConfig = Pick<ClusterConfig, "kubernetes"> & {
 type Options = {
   /** A new name for the drill's objects. */
   readonly name: string;
-  /** Undefined if the cluster was not asked. */
+  /** Undefined if the cluster was not queried. */
   readonly source: Pick<SourceFacts, "product" | "version"> | undefined;
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly lookup: (host: string) => Promise<readonly string[]>;
@@ -79,7 +79,7 @@ async function findSite(config: PodDrillConfig, options: Options): Promise<Site 
   return { namespace, blueprint, directory };
 }
 
-/** Asked first, so that no drill makes what it could not remove. */
+/** Checked first, so that no drill creates objects that it could not remove. */
 async function requireGrants(namespace: DrillNamespace, config: PodDrillConfig, signal: AbortSignal): Promise<void> {
   const grants = scratchPodGrants(config);
   const allowed = await Promise.all(grants.map(async (grant) => await namespace.may(grant, signal)));

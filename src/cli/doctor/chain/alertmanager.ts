@@ -32,34 +32,36 @@ type AlertmanagerResult = {
 
 const LONGEST_MS = 8000;
 
-/** Asks each member by itself: the next one would hide that it is unreachable, or has other routes. */
+/** Queries each member by itself: the next one would hide that it is unreachable, or has other routes. */
 export async function checkAlertmanager(config: Config, { env, clusters }: Options): Promise<AlertmanagerResult> {
   const api = config.alertmanager?.api;
   if (api === undefined) return { members: [], routes: [ok("not checked: alertmanager.api is not set")] };
-  const asked = await Promise.all(api.urls.map(async (url) => await askMember(config, { ...api, urls: [url] }, env)));
-  const [first] = asked;
-  if (first !== undefined && asked.every(({ member }) => member.level !== "ok")) {
+  const results = await Promise.all(
+    api.urls.map(async (url) => await checkMember(config, { ...api, urls: [url] }, env)),
+  );
+  const [first] = results;
+  if (first !== undefined && results.every(({ member }) => member.level !== "ok")) {
     const others = api.urls.length > 1 ? ` (nor at ${api.urls.slice(1).join(", ")})` : "";
     return { members: [{ ...first.member, level: "problem", seen: first.member.seen + others }], routes: [] };
   }
   const rules = (await shippedRuleFiles()).flatMap(rulesOf).filter(({ labels }) => labels.runbook !== undefined);
-  const evaluated = asked.flatMap(({ unread, target }, at) =>
+  const evaluated = results.flatMap(({ unread, target }, at) =>
     (unread ?? (target && evaluateRoutes(config, target, { rules, clusters })) ?? []).map((verdict) => ({
       at,
       verdict,
     })),
   );
-  const answering = new Set(evaluated.map(({ at }) => at)).size;
+  const responding = new Set(evaluated.map(({ at }) => at)).size;
   const routes = [...Map.groupBy(evaluated, ({ verdict }) => verdict.seen).values()].flatMap((same) => {
-    const only = same.length < answering ? `at ${same.map(({ at }) => api.urls[at]).join(", ")}: ` : "";
+    const only = same.length < responding ? `at ${same.map(({ at }) => api.urls[at]).join(", ")}: ` : "";
     return same.slice(0, 1).map(({ verdict }) => ({ ...verdict, seen: only + verdict.seen }));
   });
-  return { members: asked.map(({ member }) => member), routes, target: asked.find(({ target }) => target)?.target };
+  return { members: results.map(({ member }) => member), routes, target: results.find(({ target }) => target)?.target };
 }
 
-type Asked = { readonly member: Verdict; readonly unread?: readonly Verdict[]; readonly target?: Target };
+type MemberResult = { readonly member: Verdict; readonly unread?: readonly Verdict[]; readonly target?: Target };
 
-async function askMember(config: Config, api: AlertmanagerApi, env: Env): Promise<Asked> {
+async function checkMember(config: Config, api: AlertmanagerApi, env: Env): Promise<MemberResult> {
   const [url = ""] = api.urls;
   const client = openAlertmanager({ ...api, timeout: Math.min(api.timeout, LONGEST_MS) }, { env });
   const [silences, status] = await Promise.allSettled([client.list(), client.status()]);

@@ -10,7 +10,7 @@ import { checkSlackApp } from "../../subcommands/slack-check.ts";
 import { failed, ok, warning, type Verdict } from "../../verdict.ts";
 
 const TIMEOUT_MS = 10_000;
-/** Slack is asked about each listed person, a few at a time. */
+/** Each listed person is looked up in Slack, a few at a time. */
 const SLACK_MS = 25_000;
 
 /** The problems that `sealwatch slack check` finds. If Slack refuses the bot token, nothing else can be known. */
@@ -37,7 +37,7 @@ export async function checkSlack({ slack, ...config }: Config, env: Env): Promis
 
 export async function checkOidcIssuer({ access: { oidc } }: Config, env: Env): Promise<readonly Verdict[]> {
   if (oidc === undefined) return [];
-  const { openIssuer } = await import("../../../people/identity/ask-service.ts");
+  const { openIssuer } = await import("../../../people/identity/identity-service.ts");
   const { checkIssuer } = await import("../../../people/identity/issuer-keys.ts");
   try {
     await checkIssuer({ issuer: oidc.issuer, service: openIssuer(oidc, env), timeoutMs: TIMEOUT_MS, isQuoted: true });

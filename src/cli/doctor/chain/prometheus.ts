@@ -32,7 +32,7 @@ const Runtime = z.object({ lastConfigTime: z.string().transform(Date.parse) });
 
 type Options = { readonly env: Env; readonly clusters: readonly string[] };
 
-/** Prometheus answers, scrapes sealwatch, has its rules, and sends to an Alertmanager. */
+/** Checks that Prometheus responds, scrapes sealwatch, has its rules, and sends to an Alertmanager. */
 export async function checkPrometheus(config: Config, { env, clusters }: Options): Promise<readonly Verdict[]> {
   const { prometheus } = config;
   if (prometheus === undefined) return [];

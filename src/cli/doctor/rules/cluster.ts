@@ -11,7 +11,7 @@ import { notChecked, ok, problem, splitAdvice, warning, type Verdict } from "../
 import { failureOf, valueOf, type ClusterExam, type NodeExam } from "../examine.ts";
 import { reportProblems, type Rule } from "../rule.ts";
 
-/** Every configured node answers. */
+/** Every configured node responds. */
 export const reachable: Rule = {
   name: "reachable",
   evaluate: (exam) => {
@@ -33,8 +33,8 @@ function evaluateContact({ nodes }: ClusterExam, view: NodeView): Verdict {
     return problem(...splitAdvice(view.why.message, "check what is listening at this address"), view.name);
   const { state, version } = view.status;
   const ms = nodes.find(({ probe }) => probe.node.name === view.name)?.probe.healthMs;
-  const answers = ms === undefined ? "answers" : `answers in ${ms} ms`;
-  return ok(`${state}, ${version === "" ? "version hidden" : version}, ${answers}`, view.name);
+  const description = ms === undefined ? "answers" : `answers in ${ms} ms`;
+  return ok(`${state}, ${version === "" ? "version hidden" : version}, ${description}`, view.name);
 }
 
 /** Every listener has a certificate with the right name and authority that does not expire soon. */
@@ -71,7 +71,7 @@ function evaluateListener({ probe: { node, listener } }: NodeExam, { evaluation 
   ];
 }
 
-/** No node that answers is sealed or without data. */
+/** No node that responds is sealed or without data. */
 export const sealed: Rule = {
   name: "sealed",
   evaluate: (exam) => {

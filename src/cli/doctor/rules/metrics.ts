@@ -31,7 +31,7 @@ function evaluateAnonymousAccess({ nodes }: ClusterExam): readonly Verdict[] {
 }
 
 /** A request that ends in one of these was neither served nor refused. */
-const UNANSWERED: readonly FailureReason[] = [
+const NO_RESPONSE_REASONS: readonly FailureReason[] = [
   "timeout",
   "unreachable",
   "aborted",
@@ -43,7 +43,7 @@ const UNANSWERED: readonly FailureReason[] = [
 
 function evaluateNoResponse({ probe, openMetrics }: NodeExam): readonly Verdict[] {
   const failure = failureOf(openMetrics);
-  if (failure === undefined || !UNANSWERED.includes(failure.reason)) return [];
+  if (failure === undefined || !NO_RESPONSE_REASONS.includes(failure.reason)) return [];
   const [why, fix] = splitAdvice(failure.message, "run doctor again");
   return [warning(`unknown whether they can be read without a token: ${why}`, fix, probe.node.name)];
 }
@@ -101,7 +101,7 @@ function metricsOf({ tokenMetrics, openMetrics }: NodeExam): readonly NativeSamp
 }
 
 function evaluateStanza({ probe, tokenMetrics, openMetrics }: NodeExam): readonly Verdict[] {
-  if (![tokenMetrics, openMetrics].some((answer) => failureOf(answer)?.reason === "disabled")) return [];
+  if (![tokenMetrics, openMetrics].some((outcome) => failureOf(outcome)?.reason === "disabled")) return [];
   const fix = `add to its configuration: ${STANZA}`;
   return [warning("it has no metrics of its own: Prometheus is off", fix, probe.node.name)];
 }

@@ -83,9 +83,9 @@ function checkModalFrame(view: Part, blocks: readonly Part[]): readonly string[]
   return problems;
 }
 
-export function checkOptionsAnswer(answer: Part): readonly string[] {
-  const element = { ...answer, type: "static_select" };
-  const none = [...listAt(answer, "options"), ...listAt(answer, "option_groups")].length === 0;
+export function checkOptionsResponse(response: Part): readonly string[] {
+  const element = { ...response, type: "static_select" };
+  const none = [...listAt(response, "options"), ...listAt(response, "option_groups")].length === 0;
   return none ? [] : checkBlocks([{ type: "actions", elements: [element] }], "message");
 }
 

@@ -42,8 +42,10 @@ export function createHttpMode({ url, sign, ackMs }: HttpModeOptions): HttpMode 
     },
     verifyUrl: async () => {
       const challenge = "stand-in-challenge";
-      const answer = await send(signed(JSON_TYPE, JSON.stringify({ type: "url_verification", challenge })), ackMs);
-      return answer.outcome === "acked" && [answer.payload["challenge"], answer.payload["text"]].includes(challenge);
+      const response = await send(signed(JSON_TYPE, JSON.stringify({ type: "url_verification", challenge })), ackMs);
+      return (
+        response.outcome === "acked" && [response.payload["challenge"], response.payload["text"]].includes(challenge)
+      );
     },
   };
 }
@@ -51,8 +53,8 @@ export function createHttpMode({ url, sign, ackMs }: HttpModeOptions): HttpMode 
 /** Sends a request again, byte for byte, as in a replay attack. */
 export async function replay(request: SentRequest): Promise<{ readonly status: number; readonly body: string }> {
   const { url, headers, body } = request;
-  const answer = await fetch(url, { method: "POST", headers, body, redirect: "manual" });
-  return { status: answer.status, body: await answer.text() };
+  const response = await fetch(url, { method: "POST", headers, body, redirect: "manual" });
+  return { status: response.status, body: await response.text() };
 }
 
 const AGENT = { "user-agent": "Slackbot 1.0 (stand-in)", accept: "application/json,*/*" };
@@ -73,10 +75,10 @@ function write({ kind, payload }: Envelope): string {
 async function send({ url, headers, body }: SentRequest, ackMs: number): Promise<Attempt> {
   const signal = AbortSignal.timeout(ackMs);
   try {
-    const answer = await fetch(url, { method: "POST", headers, body, redirect: "manual", signal });
-    const text = await answer.text();
-    if (answer.ok) return { outcome: "acked", payload: readAck(text) };
-    return failed("http_error", answer.headers.get("x-slack-no-retry") === "1");
+    const response = await fetch(url, { method: "POST", headers, body, redirect: "manual", signal });
+    const text = await response.text();
+    if (response.ok) return { outcome: "acked", payload: readAck(text) };
+    return failed("http_error", response.headers.get("x-slack-no-retry") === "1");
   } catch {
     return failed(signal.aborted ? "http_timeout" : "connection_failed");
   }

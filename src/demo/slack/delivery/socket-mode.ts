@@ -22,7 +22,7 @@ export type SocketMode = Transport & {
   /** Stops reading and writing on the open connections until `thaw`: no pongs, no acks, and envelopes are queued. */
   readonly freeze: () => void;
   readonly thaw: () => void;
-  /** Accepts new connections but never answers on them, until `unmute`. Open connections are not affected. */
+  /** Accepts new connections but never responds on them, until `unmute`. Open connections are not affected. */
   readonly mute: () => void;
   readonly unmute: () => void;
   readonly refuse: (on: boolean) => void;
@@ -42,7 +42,7 @@ type Hub = {
   readonly clients: Set<Client>;
   readonly waiting: Map<string, (attempt: Attempt) => void>;
   readonly tickets: Set<string>;
-  readonly unanswered: Set<Duplex>;
+  readonly pending: Set<Duplex>;
   readonly ackMs: number;
   turn: number;
   muted: boolean;
@@ -56,7 +56,7 @@ export function serveSocketMode(server: Server, workspace: Workspace, ackMs: num
     clients: new Set(),
     waiting: new Map(),
     tickets: new Set(),
-    unanswered: new Set(),
+    pending: new Set(),
     ackMs,
     turn: 0,
     muted: false,
@@ -64,7 +64,7 @@ export function serveSocketMode(server: Server, workspace: Workspace, ackMs: num
   };
   server.on("upgrade", (request: IncomingMessage, socket: Duplex, head: Buffer) => {
     if (hub.refusing) return void socket.destroy();
-    if (hub.muted) return keepUnanswered(hub.unanswered, socket);
+    if (hub.muted) return holdSocket(hub.pending, socket);
     if (!hub.tickets.delete(request.url ?? "")) return void socket.destroy();
     sockets.handleUpgrade(request, socket, head, (connection) => greet(hub, connection));
   });
@@ -85,7 +85,7 @@ export function serveSocketMode(server: Server, workspace: Workspace, ackMs: num
     close: () => {
       clearInterval(pings);
       for (const { socket } of hub.clients) socket.terminate();
-      for (const socket of hub.unanswered) socket.destroy();
+      for (const socket of hub.pending) socket.destroy();
       for (const settle of hub.waiting.values()) settle(failed("connection_failed"));
       sockets.close();
     },
@@ -178,10 +178,10 @@ async function waitForAck({ waiting, ackMs }: Hub, id: string): Promise<Attempt>
   });
 }
 
-function keepUnanswered(unanswered: Set<Duplex>, socket: Duplex): void {
-  unanswered.add(socket);
+function holdSocket(heldSockets: Set<Duplex>, socket: Duplex): void {
+  heldSockets.add(socket);
   socket.on("error", () => socket.destroy());
-  socket.on("close", () => unanswered.delete(socket));
+  socket.on("close", () => heldSockets.delete(socket));
   socket.resume();
 }
 

@@ -53,9 +53,9 @@ export const members: Method = ({ workspace, app }, args) => {
 };
 
 export const open: Method = ({ workspace }, args) => {
-  const asked = (textAt(args, "users") ?? "").split(",");
-  if (asked.length > 1) return refuse("method_not_supported_for_channel_type");
-  const channel = directMessages(workspace, asked[0] ?? "");
+  const requested = (textAt(args, "users") ?? "").split(",");
+  if (requested.length > 1) return refuse("method_not_supported_for_channel_type");
+  const channel = directMessages(workspace, requested[0] ?? "");
   return channel === undefined ? refuse("user_not_found") : ok({ channel: { id: channel.id } });
 };
 

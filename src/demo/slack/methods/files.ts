@@ -29,16 +29,16 @@ export const getUploadUrl: Method = ({ workspace, base }, args) => {
 /** The last step of an upload. Shares the files if a channel is given. */
 export const completeUpload: Method = (context, args) => {
   const { workspace, app } = context;
-  const asked = listAt(args, "files");
-  if (asked.length === 0) return refuse("invalid_arguments", ["files must have 1 item or more"]);
-  const pending = asked.map((file) => workspace.uploads.get(textAt(file, "id") ?? ""));
+  const requested = listAt(args, "files");
+  if (requested.length === 0) return refuse("invalid_arguments", ["files must have 1 item or more"]);
+  const pending = requested.map((file) => workspace.uploads.get(textAt(file, "id") ?? ""));
   if (pending.some((upload) => upload?.bytes === undefined)) return refuse("file_not_found");
   const shares = destinations(context, args);
   if (isRefused(shares)) return shares;
   const problems = checkBlocks(listAt(args, "blocks"), "message", workspace);
   if (problems.length > 0) return refuse("invalid_blocks", problems);
   const done = pending.flatMap((upload, index) =>
-    upload?.bytes === undefined ? [] : [keep(workspace, upload, upload.bytes, textAt(asked[index] ?? {}, "title"))],
+    upload?.bytes === undefined ? [] : [keep(workspace, upload, upload.bytes, textAt(requested[index] ?? {}, "title"))],
   );
   for (const { channel, threadTs } of shares) share(workspace, args, done, { channel, threadTs });
   return ok({ files: done.map((file) => wireFile(findFile(workspace, file.id) ?? file, app)) });

@@ -17,14 +17,14 @@ export type MethodContext = {
   readonly scopes: ReadonlySet<string>;
 };
 
-/** Answers one Web API call. In `args`, the form fields that hold JSON are already parsed. */
+/** Handles one Web API call. In `args`, the form fields that hold JSON are already parsed. */
 export type Method = (context: MethodContext, args: Part, token: TokenKind) => Part;
 
 export function ok(fields: Part = {}): Part {
   return { ok: true, ...fields };
 }
 
-/** Slack's answer to a call that it refuses. */
+/** Slack's response to a call that it refuses. */
 export type Refused = {
   readonly ok: false;
   readonly error: string;

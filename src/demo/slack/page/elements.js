@@ -15,12 +15,12 @@ export function drawElement(part, context) {
 
 function buttonNode(part, context) {
   const click = () => context.act({ act: "click", actionId: part.action_id, value: part.value });
-  const onClick = part.confirm ? () => askFirst(part.confirm, context, click) : click;
+  const onClick = part.confirm ? () => showConfirmation(part.confirm, context, click) : click;
   return button(`button ${part.style ?? ""}`, plainText(part.text.text), onClick);
 }
 
 /** Slack's confirmation dialog. */
-function askFirst({ title, text, confirm, deny, style }, context, then) {
+function showConfirmation({ title, text, confirm, deny, style }, context, then) {
   const close = () => shade.remove();
   const yes = button(`button ${style ?? "primary"}`, plainText(confirm.text), () => {
     close();

@@ -9,14 +9,14 @@ const byId = (id) => document.getElementById(id);
 const HINTS = ["/vault help", "/vault status", "/vault runbook", "/vault runs"];
 const shell = createShell({ draw, toast, openThread });
 
-let asked = 0;
+let latestRequest = 0;
 
 async function refresh() {
-  const turn = ++asked;
-  const answer = await fetch(`/page/state?as=${encodeURIComponent(here.as)}`);
-  const state = await answer.json();
-  // An older answer must not overwrite a newer one.
-  if (turn !== asked) return;
+  const turn = ++latestRequest;
+  const response = await fetch(`/page/state?as=${encodeURIComponent(here.as)}`);
+  const state = await response.json();
+  // An older response must not overwrite a newer one.
+  if (turn !== latestRequest) return;
   here.state = state;
   if (!state.users.some((user) => user.id === here.as)) {
     here.as = state.users[0].id;

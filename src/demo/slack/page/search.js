@@ -5,7 +5,7 @@ import { optionText, plainText } from "./mrkdwn.js";
 /** The options picked so far, by value, so that a choice can be restored when its modal is redrawn. */
 const known = new Map();
 
-/** A field that asks the app for options while the person types. */
+/** A field that requests options from the app while the person types. */
 export function searchNode(part, context, onPick = () => {}) {
   let picked = part.initial_option;
   const field = element("input", "");

@@ -13,13 +13,13 @@ export const here = {
 /** `draw` redraws the page; `toast` shows a short message. */
 export function createShell({ draw, toast, openThread }) {
   const act = async (what) => {
-    const answer = await fetch("/page/act", {
+    const response = await fetch("/page/act", {
       method: "POST",
       headers: { "content-type": "application/json" },
       body: JSON.stringify({ as: here.as, ...what }),
     });
-    const text = await answer.text();
-    if (!answer.ok) return toast(text);
+    const text = await response.text();
+    if (!response.ok) return toast(text);
     const result = JSON.parse(text);
     // Slack shows no error when an event, such as opening the Home, is not acked.
     if (result.outcome === "dispatch_failed" && what.act !== "home")

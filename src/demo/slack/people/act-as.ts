@@ -15,7 +15,7 @@ export type StandInPerson = {
   readonly click: (target: MessageTarget, actionId: string, value?: string) => Promise<Delivery>;
   /** Chooses an option of a select by its value, or several checkboxes by theirs. */
   readonly select: (target: MessageTarget, actionId: string, value: string | readonly string[]) => Promise<Delivery>;
-  /** Types into an external select (`block_suggestion`) and returns the options. Throws if the app does not answer. */
+  /** Types into an external select (`block_suggestion`) and returns the options. Throws if the app does not respond. */
   readonly suggest: (target: MessageTarget, actionId: string, typed: string) => Promise<readonly Part[]>;
   /** Submits an open modal, named by its view id or `callback_id`. */
   readonly submit: (view: string, values: Values) => Promise<Submission>;

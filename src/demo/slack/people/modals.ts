@@ -10,7 +10,7 @@ import { stateOf, suggest, suggestedFor, type Given } from "./use-element.ts";
 /** Values for the input blocks of a modal, by block id. */
 export type Values = Readonly<Record<string, string | readonly string[]>>;
 
-/** What happened to the modal after the app's answer. */
+/** The state of the modal after the app's response. */
 export type Submission =
   | { readonly outcome: "closed" | "updated" | "pushed" | "cleared" | "dispatch_failed" }
   | { readonly outcome: "errors"; readonly errors: Readonly<Record<string, string>> };

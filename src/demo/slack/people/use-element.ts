@@ -1,5 +1,5 @@
 import { optionsOf } from "../check/blocks.ts";
-import { checkOptionsAnswer } from "../check/payload.ts";
+import { checkOptionsResponse } from "../check/payload.ts";
 import type { Delivery } from "../delivery/delivery.ts";
 import { isPart, listAt, textAt, type Part } from "../part.ts";
 import type { StandInUser } from "../workspace.ts";
@@ -27,7 +27,7 @@ export async function act(context: PeopleContext, user: StandInUser, done: Act):
   const target = findTarget(context, user, done.target);
   const used = done.kind === "click" ? press(target, done) : choose(context, user, target, done);
   const { message } = target.kind === "view" ? { message: undefined } : target;
-  const answer =
+  const response =
     message === undefined
       ? {}
       : {
@@ -44,7 +44,7 @@ export async function act(context: PeopleContext, user: StandInUser, done: Act):
     ...wireActor(context, user),
     ...wireTarget(context, target),
     trigger_id: triggers.issue({ userId: user.id, ...viewId }),
-    ...answer,
+    ...response,
     actions: [{ ...used, action_ts: workspace.nextTs() }],
   });
 }
@@ -106,7 +106,7 @@ export async function suggest(context: PeopleContext, user: StandInUser, typing:
     value: typed,
   });
   if (delivery.outcome !== "acked") throw new Error(`no options for "${actionId}": the app did not answer in time`);
-  const problems = checkOptionsAnswer(delivery.payload);
+  const problems = checkOptionsResponse(delivery.payload);
   if (problems.length > 0) throw new Error(`the app answered with options that Slack refuses: ${problems.join(", ")}`);
   const options = optionsOf(delivery.payload);
   workspace.suggested.set(`${user.id} ${actionId}`, options);

@@ -17,8 +17,8 @@ function evaluateNode({ address, seal, settings }: NodeReading): NodeAssessment 
   const tcp = "value" in settings ? settings.value.listeners.filter(({ type }) => type === "tcp") : [];
   const open = tcp.filter(({ hasTls }) => !hasTls).map((listener) => listener.address);
   if (open.length > 0) return ["bad", `no TLS on ${open.join(" and ")}`];
-  const hasAnswered = "value" in seal;
-  if (hasAnswered && new URL(address).protocol === "http:") return ["bad", `it answers without TLS at ${address}`];
+  const hasResponded = "value" in seal;
+  if (hasResponded && new URL(address).protocol === "http:") return ["bad", `it answers without TLS at ${address}`];
   if ("value" in settings) return ["good", "every TCP listener has TLS"];
-  return ["unknown", hasAnswered ? `TLS at its address, other listeners not known (${settings.why})` : settings.why];
+  return ["unknown", hasResponded ? `TLS at its address, other listeners not known (${settings.why})` : settings.why];
 }

@@ -69,17 +69,17 @@ type Pin = { readonly cluster: string; readonly identity: ClusterIdentity; reado
 
 /** Returns the row of the replica that was first, or nothing if this one was. */
 async function pin(database: Database, { cluster, identity, before }: Pin): Promise<readonly unknown[]> {
-  const asking = { what: "store a cluster's identity", again: "once" } as const;
+  const queryOptions = { what: "store a cluster's identity", again: "once" } as const;
   const values = [cluster, identity.clusterId, identity.clusterName, before ?? null];
-  const saved = await database.ask(asking, { text: SAVE_IDENTITY, values });
+  const saved = await database.execute(queryOptions, { text: SAVE_IDENTITY, values });
   if (saved.length > 0) return [];
   const text = `SELECT ${COLUMNS} FROM sealwatch.identities WHERE cluster = $1`;
-  return await database.ask(asking, { text, values: [cluster] });
+  return await database.execute(queryOptions, { text, values: [cluster] });
 }
 
 export async function readIdentities(database: Database): Promise<Map<string, ClusterIdentity>> {
   const text = `SELECT ${COLUMNS} FROM sealwatch.identities`;
-  return identitiesOf(await database.ask({ what: "read the clusters' identities", again: "once" }, { text }));
+  return identitiesOf(await database.execute({ what: "read the clusters' identities", again: "once" }, { text }));
 }
 
 function identitiesOf(rows: readonly unknown[]): Map<string, ClusterIdentity> {
@@ -95,12 +95,12 @@ export function createPostgresDiagnoses(database: Database): DiagnosisStore {
   return {
     async list() {
       const text = "SELECT cluster, memory FROM sealwatch.diagnoses";
-      const rows = await database.ask({ what: "read what was seen of the clusters", again: "once" }, { text });
+      const rows = await database.execute({ what: "read what was seen of the clusters", again: "once" }, { text });
       return rows.map((row) => DiagnosisRow.parse(row));
     },
     async save(cluster, memory) {
-      const asking = { what: "store what was seen of a cluster", again: "unsent" } as const;
-      await database.ask(asking, { text: SAVE_DIAGNOSIS, values: [cluster, memory] });
+      const queryOptions = { what: "store what was seen of a cluster", again: "unsent" } as const;
+      await database.execute(queryOptions, { text: SAVE_DIAGNOSIS, values: [cluster, memory] });
     },
   };
 }

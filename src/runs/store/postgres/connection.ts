@@ -23,8 +23,8 @@ export type PostgresOptions = {
 const CONNECT_MS = 2000;
 const STATEMENT_MS = 5000;
 /** Longer than the server's limit, so that the server cancels a statement first and its outcome is known. */
-const ANSWER_MS = STATEMENT_MS + 1000;
-/** Keep-alive probes start after this idle time; the kernel then waits 10 s for an answer. */
+const RESPONSE_TIMEOUT_MS = STATEMENT_MS + 1000;
+/** Keep-alive probes start after this idle time; the kernel then waits 10 s for a response. */
 const KEEP_ALIVE_MS = 10_000;
 
 /** Sets everything that pg would otherwise take from PGHOST and the like: only the configuration decides. */
@@ -40,15 +40,15 @@ export function clientConfig(options: PostgresOptions): ClientConfig {
     application_name: "sealwatch",
     client_encoding: "UTF8",
     connectionTimeoutMillis: CONNECT_MS,
-    query_timeout: ANSWER_MS,
+    query_timeout: RESPONSE_TIMEOUT_MS,
     keepAlive: true,
     keepAliveInitialDelayMillis: KEEP_ALIVE_MS,
   };
 }
 
 /**
- * A commit is answered only when it is on the disk of the server and of any synchronous standby. A stronger setting by
- * the administrator is kept.
+ * A commit is acknowledged only when it is on the disk of the server and of any synchronous standby. A stronger setting
+ * by the administrator is kept.
  */
 export const SESSION = `
   SELECT

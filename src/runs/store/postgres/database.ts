@@ -14,14 +14,14 @@ export type Statement = { readonly text: string; readonly values?: readonly unkn
 type Again = "unsent" | "once" | "settle";
 
 /** `what` describes the statement in error messages. */
-type Asking = { readonly what: string; readonly again: Again };
+type QueryOptions = { readonly what: string; readonly again: Again };
 
 /** A small connection pool that replaces broken connections. */
 export type Database = {
   /** The database's name in messages. */
   readonly where: string;
   /** Runs one statement as its own transaction. Throws `FailureError`. */
-  readonly ask: (asking: Asking, statement: Statement) => Promise<readonly unknown[]>;
+  readonly execute: (queryOptions: QueryOptions, statement: Statement) => Promise<readonly unknown[]>;
   /** Runs several statements on one connection, without retries. Throws `FailureError`. */
   readonly withConnection: <T>(what: string, work: (client: PoolClient) => Promise<T>) => Promise<T>;
   /** A connection outside the pool; the server shows its name. The caller connects and ends it. */
@@ -43,7 +43,7 @@ type Outcome =
   | { readonly ok: true; readonly rows: readonly unknown[] }
   | { readonly ok: false; readonly error: unknown; readonly fate: Fate };
 
-/** `refused`: the server said no. `again`: it did nothing, and a retry may work. `unknown`: sent, but not answered. */
+/** `refused`: the server rejected it. `again`: it did nothing, and a retry may work. `unknown`: sent, but without a response. */
 type Fate = "refused" | "again" | "unknown";
 
 class PooledDatabase implements Database {
@@ -62,7 +62,7 @@ class PooledDatabase implements Database {
     this.#pool = this.#newPool();
   }
 
-  async ask({ what, again }: Asking, statement: Statement): Promise<readonly unknown[]> {
+  async execute({ what, again }: QueryOptions, statement: Statement): Promise<readonly unknown[]> {
     let unknown: FailureError | undefined;
     for (const [tries, pause] of PAUSES_MS.entries()) {
       if (pause > 0) await wait(pause, this.#timers, this.#closing.signal);

@@ -23,20 +23,22 @@ const ACQUIRE = `
 export function createPostgresLocks(database: Database): ClusterLocks {
   return {
     async acquire(cluster, runId, at) {
-      const asking = { what: `take the lock of cluster ${cluster}`, again: "once" } as const;
-      const [row] = await database.ask(asking, { text: ACQUIRE, values: [cluster, runId, at] });
+      const queryOptions = { what: `take the lock of cluster ${cluster}`, again: "once" } as const;
+      const [row] = await database.execute(queryOptions, { text: ACQUIRE, values: [cluster, runId, at] });
       if (row === undefined) throw lockOfEndedRun(cluster, runId);
       return Holder.parse(row);
     },
     async release(cluster, runId) {
       const text = "DELETE FROM sealwatch.cluster_locks WHERE cluster = $1 AND run_id = $2 RETURNING cluster";
-      // No retry once sent: the second answer would be "not held".
-      const asking = { what: `give back the lock of cluster ${cluster}`, again: "unsent" } as const;
-      return (await database.ask(asking, { text, values: [cluster, runId] })).length === 1;
+      // No retry once sent: the second result would be "not held".
+      const queryOptions = { what: `give back the lock of cluster ${cluster}`, again: "unsent" } as const;
+      return (await database.execute(queryOptions, { text, values: [cluster, runId] })).length === 1;
     },
     async list() {
       const text = 'SELECT cluster, run_id AS "runId", since FROM sealwatch.cluster_locks ORDER BY cluster';
-      return (await database.ask({ what: "list the locks", again: "once" }, { text })).map((row) => Listed.parse(row));
+      return (await database.execute({ what: "list the locks", again: "once" }, { text })).map((row) =>
+        Listed.parse(row),
+      );
     },
   };
 }
@@ -61,18 +63,21 @@ export function createPostgresTimedLock(database: Database): TimedLock {
   return {
     async acquire(name, { ttlMs }) {
       // No retry once sent: the second try would be refused by our own lock.
-      const asking = { what: `take the lock ${name}`, again: "unsent" } as const;
-      const [row] = await database.ask(asking, { text: ACQUIRE_TIMED, values: [name, ttlMs] });
+      const queryOptions = { what: `take the lock ${name}`, again: "unsent" } as const;
+      const [row] = await database.execute(queryOptions, { text: ACQUIRE_TIMED, values: [name, ttlMs] });
       return row === undefined ? undefined : { name, ...EpochRow.parse(row) };
     },
     async renew({ name, epoch }, { ttlMs }) {
       const values = [name, epoch, ttlMs];
-      const rows = await database.ask({ what: `renew the lock ${name}`, again: "once" }, { text: RENEW_TIMED, values });
+      const rows = await database.execute(
+        { what: `renew the lock ${name}`, again: "once" },
+        { text: RENEW_TIMED, values },
+      );
       return rows.length === 1;
     },
     async release({ name, epoch }) {
-      const asking = { what: `give back the lock ${name}`, again: "once" } as const;
-      await database.ask(asking, { text: RELEASE_TIMED, values: [name, epoch] });
+      const queryOptions = { what: `give back the lock ${name}`, again: "once" } as const;
+      await database.execute(queryOptions, { text: RELEASE_TIMED, values: [name, epoch] });
     },
   };
 }
@@ -94,18 +99,18 @@ const Silence = z.object({ ms: z.number() }).optional();
 export function createPostgresHolders(database: Database, machine: Machine): Holders {
   return {
     async beat(holder) {
-      const asking = { what: "record that this instance lives", again: "once" } as const;
-      await database.ask(asking, { text: BEAT, values: [holder] });
+      const queryOptions = { what: "record that this instance lives", again: "once" } as const;
+      await database.execute(queryOptions, { text: BEAT, values: [holder] });
     },
     async isAlive(holder) {
-      const asking = { what: "read which instances live", again: "once" } as const;
-      const [row] = await database.ask(asking, { text: SILENCE, values: [holder] });
+      const queryOptions = { what: "read which instances live", again: "once" } as const;
+      const [row] = await database.execute(queryOptions, { text: SILENCE, values: [holder] });
       const silence = Silence.parse(row);
       return holderLives(holder, { beatAt: silence === undefined ? undefined : 0, at: silence?.ms ?? 0 }, machine);
     },
     async leave(holder) {
       const text = "DELETE FROM sealwatch.holders WHERE holder = $1";
-      await database.ask({ what: "record that this instance leaves", again: "once" }, { text, values: [holder] });
+      await database.execute({ what: "record that this instance leaves", again: "once" }, { text, values: [holder] });
     },
   };
 }

@@ -37,16 +37,16 @@ export function createPostgresOutbox({ database, instance, notifier }: PostgresO
   return {
     async note(subject, at) {
       const statement = { text: NOTE, values: [subject, at, instance] };
-      await database.ask({ what: "note a change for Slack", again: "once" }, statement);
+      await database.execute({ what: "note a change for Slack", again: "once" }, statement);
       notifier.notify();
     },
     async due(at, limit) {
-      const asking = { what: "read what is due in Slack", again: "once" } as const;
-      return (await database.ask(asking, { text: DUE, values: [at, limit] })).map(readOutboxItem);
+      const queryOptions = { what: "read what is due in Slack", again: "once" } as const;
+      return (await database.execute(queryOptions, { text: DUE, values: [at, limit] })).map(readOutboxItem);
     },
     async nextDueAt(after) {
-      const asking = { what: "read when something is due in Slack", again: "once" } as const;
-      const [row] = await database.ask(asking, { text: NEXT, values: [after] });
+      const queryOptions = { what: "read when something is due in Slack", again: "once" } as const;
+      const [row] = await database.execute(queryOptions, { text: NEXT, values: [after] });
       return readNextDueAt(row);
     },
     async settle({ subject, revision }, againAt) {
@@ -55,11 +55,11 @@ export function createPostgresOutbox({ database, instance, notifier }: PostgresO
           ? { text: REMOVE, values: [subject, revision] }
           : { text: PUT_ASIDE, values: [subject, revision, againAt] };
       // A retry may return false for a row that the first try removed. That is harmless: the caller checks again.
-      return (await database.ask({ what: "record what Slack shows", again: "once" }, statement)).length === 1;
+      return (await database.execute({ what: "record what Slack shows", again: "once" }, statement)).length === 1;
     },
     async backlog(at) {
-      const asking = { what: "read how much is due in Slack", again: "once" } as const;
-      const [row] = await database.ask(asking, { text: BACKLOG, values: [at] });
+      const queryOptions = { what: "read how much is due in Slack", again: "once" } as const;
+      const [row] = await database.execute(queryOptions, { text: BACKLOG, values: [at] });
       return readBacklog(row);
     },
   };
@@ -83,7 +83,7 @@ const FIRING = `
 export function createPostgresAlerts({ database, instance, notifier }: PostgresOutboxDeps): AlertStore {
   const readRow = async (key: string): Promise<unknown> => {
     const text = "SELECT body FROM sealwatch.alert_groups WHERE key = $1";
-    const [row] = await database.ask({ what: "read an alert group", again: "once" }, { text, values: [key] });
+    const [row] = await database.execute({ what: "read an alert group", again: "once" }, { text, values: [key] });
     return row;
   };
   const replace = async (row: unknown, group: AlertGroup): Promise<boolean> => {
@@ -91,8 +91,8 @@ export function createPostgresAlerts({ database, instance, notifier }: PostgresO
     const resolvedAt = status === "resolved" ? receivedAt : null;
     const read = row === undefined ? null : readBody(row);
     const values = [key, receivedAt, JSON.stringify(group), alertSubject(key), instance, resolvedAt, read];
-    const asking = { what: "store an alert group", again: "once" } as const;
-    return (await database.ask(asking, { text: PUT_ALERT_GROUP, values })).length > 0;
+    const queryOptions = { what: "store an alert group", again: "once" } as const;
+    return (await database.execute(queryOptions, { text: PUT_ALERT_GROUP, values })).length > 0;
   };
   return {
     async put(incoming, merge = keepLater) {
@@ -112,16 +112,16 @@ export function createPostgresAlerts({ database, instance, notifier }: PostgresO
     },
     async find(id) {
       const text = "SELECT body FROM sealwatch.alert_groups WHERE sealwatch.alert_id(key) = $1";
-      const [row] = await database.ask({ what: "find an alert group", again: "once" }, { text, values: [id] });
+      const [row] = await database.execute({ what: "find an alert group", again: "once" }, { text, values: [id] });
       return row === undefined ? undefined : readAlertGroup(row);
     },
     async firing() {
-      const rows = await database.ask({ what: "list the alert groups that fire", again: "once" }, { text: FIRING });
+      const rows = await database.execute({ what: "list the alert groups that fire", again: "once" }, { text: FIRING });
       return rows.map(readAlertGroup).filter(({ status }) => status === "firing");
     },
     async list() {
       const text = "SELECT body FROM sealwatch.alert_groups ORDER BY received_at DESC, key";
-      return (await database.ask({ what: "list alert groups", again: "once" }, { text })).map(readAlertGroup);
+      return (await database.execute({ what: "list alert groups", again: "once" }, { text })).map(readAlertGroup);
     },
   };
 }
@@ -137,16 +137,16 @@ export function createPostgresMessages(database: Database): MessageStore {
   return {
     async get(key) {
       const text = "SELECT key, channel, ts, digest FROM sealwatch.messages WHERE key = $1";
-      const [row] = await database.ask({ what: "read a sent message", again: "once" }, { text, values: [key] });
+      const [row] = await database.execute({ what: "read a sent message", again: "once" }, { text, values: [key] });
       return row === undefined ? undefined : readSentMessage(row);
     },
     async put(message) {
       const values = [message.key, message.channel, writeTs(message), message.digest];
-      await database.ask({ what: "store a sent message", again: "once" }, { text: PUT_MESSAGE, values });
+      await database.execute({ what: "store a sent message", again: "once" }, { text: PUT_MESSAGE, values });
     },
     async list(prefix) {
       const { end } = keysFrom(prefix);
-      const rows = await database.ask(
+      const rows = await database.execute(
         { what: "list sent messages", again: "once" },
         { text: LIST_MESSAGES, values: [prefix, end] },
       );
@@ -172,9 +172,9 @@ export function createPostgresInbox(database: Database): Inbox {
   return {
     async first(id, at) {
       // No retry once sent: the second try would find our own row and report a duplicate.
-      const asking = { what: "record what Slack delivered", again: "unsent" } as const;
+      const queryOptions = { what: "record what Slack delivered", again: "unsent" } as const;
       const values = [inboxKey(id), at, at - REMEMBER_MS];
-      return (await database.ask(asking, { text: FIRST, values })).length === 1;
+      return (await database.execute(queryOptions, { text: FIRST, values })).length === 1;
     },
   };
 }

@@ -67,11 +67,11 @@ async function openOn(database: Database, options: PostgresOptions): Promise<Sto
 const VersionRow = z.object({ version: z.string() });
 
 /** Connects as the store would, and describes the database with its version. Throws `FailureError`. */
-export async function askVersion(options: PostgresOptions): Promise<string> {
+export async function fetchVersion(options: PostgresOptions): Promise<string> {
   const database = openDatabase(options);
   try {
     const text = "SELECT current_setting('server_version') AS version";
-    const [row] = await database.ask({ what: "ask for the version", again: "once" }, { text });
+    const [row] = await database.execute({ what: "ask for the version", again: "once" }, { text });
     return `${database.where}, version ${VersionRow.parse(row).version.split(" ")[0]}`;
   } finally {
     await database.close();

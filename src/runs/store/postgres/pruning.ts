@@ -12,7 +12,7 @@ export function createPostgresPruning(database: Database): Pruning {
   return {
     async due(before, limit) {
       const statement = { text: selectDue("sealwatch.runs"), values: [before, limit] };
-      const rows = await database.ask({ what: "list old runs", again: "once" }, statement);
+      const rows = await database.execute({ what: "list old runs", again: "once" }, statement);
       return rows.map((row) => ListedRunRow.parse(row));
     },
     remove: async (runId) =>

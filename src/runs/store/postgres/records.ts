@@ -14,13 +14,13 @@ const READING = { what: "read records", again: "once" } as const;
 
 export async function openPostgresRecords(database: Database): Promise<RecordStore> {
   // A standby refuses this, and must still open for reading.
-  await database.ask({ what: "open the store", again: "once" }, { text: DROP_MIRRORED }).catch(() => undefined);
+  await database.execute({ what: "open the store", again: "once" }, { text: DROP_MIRRORED }).catch(() => undefined);
   return {
     get: getFrom(database, "sealwatch.records"),
     put: async (key, value) =>
-      void (await database.ask({ what: "store a record", again: "once" }, { text: PUT, values: [key, value] })),
+      void (await database.execute({ what: "store a record", again: "once" }, { text: PUT, values: [key, value] })),
     list: async (prefix) =>
-      readRecords(await database.ask(READING, { text: LIST, values: [prefix, keysFrom(prefix).end] })),
+      readRecords(await database.execute(READING, { text: LIST, values: [prefix, keysFrom(prefix).end] })),
   };
 }
 
@@ -38,12 +38,12 @@ export async function peekPostgresRecords<T>(
 }
 
 export async function readOnlyRecords(database: Database): Promise<RecordStore["get"]> {
-  const found = await database.ask(READING, { text: "SELECT WHERE to_regclass('sealwatch.records') IS NOT NULL" });
+  const found = await database.execute(READING, { text: "SELECT WHERE to_regclass('sealwatch.records') IS NOT NULL" });
   const table = found.length > 0 ? "sealwatch.records" : "(SELECT key, digest AS value FROM sealwatch.messages)";
   return getFrom(database, table);
 }
 
 function getFrom(database: Database, table: string): RecordStore["get"] {
   const text = `SELECT key, value FROM ${table} AS held WHERE key = $1`;
-  return async (key) => readRecords(await database.ask(READING, { text, values: [key] })).get(key);
+  return async (key) => readRecords(await database.execute(READING, { text, values: [key] })).get(key);
 }

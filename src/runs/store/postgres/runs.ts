@@ -17,24 +17,24 @@ export function createPostgresRuns({ database, instance, notifier }: PostgresOut
   return {
     async append(runId, expected, events, summary) {
       const statement = appendStatement({ runId, expected, events, summary, instance });
-      const [row] = await database.ask({ what: `append to run ${runId}`, again: "settle" }, statement);
+      const [row] = await database.execute({ what: `append to run ${runId}`, again: "settle" }, statement);
       const { appended, version } = Appended.parse(row);
       if (!appended) throw new ConcurrencyError(runId, expected, version);
       if (events.length > 0) notifier.notify();
     },
     async read(runId, from = 1) {
-      const rows = await database.ask(
+      const rows = await database.execute(
         { what: `read run ${runId}`, again: "once" },
         { text: READ, values: [runId, from] },
       );
       return rows.map((row) => readEvent(runId, EntryRow.parse(row), where));
     },
     async list(filter) {
-      const rows = await database.ask({ what: "list runs", again: "once" }, listStatement(filter));
+      const rows = await database.execute({ what: "list runs", again: "once" }, listStatement(filter));
       return rows.map((row) => ListedRunRow.parse(row));
     },
     async verify(runId) {
-      const rows = await database.ask(
+      const rows = await database.execute(
         { what: `verify run ${runId}`, again: "once" },
         { text: VERIFY, values: [runId] },
       );

@@ -64,8 +64,8 @@ export function createMemoryStore({ machine = thisMachine }: Pick<SqliteOptions,
  */
 function withReadCache(runs: RunStore): RunStore {
   const cache = new Map<string, Promise<unknown>>();
-  const cached = async <T>(key: string, ask: () => Promise<T>): Promise<T> => {
-    if (!cache.has(key)) cache.set(key, ask());
+  const cached = async <T>(key: string, load: () => Promise<T>): Promise<T> => {
+    if (!cache.has(key)) cache.set(key, load());
     return (await cache.get(key)) as T;
   };
   return {

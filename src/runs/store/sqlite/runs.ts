@@ -127,8 +127,10 @@ function prepareList({ sqlite }: Database) {
 
 /** Names only the given filters, so that SQLite can use their indexes. */
 function whereOf({ open, cluster, runbook }: Omit<RunFilter, "limit">) {
-  const asked = { open: open === undefined ? undefined : Number(open), cluster, runbook };
-  const given = Object.entries(asked).flatMap(([name, value]) => (value === undefined ? [] : [[name, value] as const]));
+  const filters = { open: open === undefined ? undefined : Number(open), cluster, runbook };
+  const given = Object.entries(filters).flatMap(([name, value]) =>
+    value === undefined ? [] : [[name, value] as const],
+  );
   const conditions = given.map(([name]) => `${name} = :${name}`).join(" AND ");
   return { where: conditions === "" ? "" : `WHERE ${conditions}`, values: Object.fromEntries(given) };
 }

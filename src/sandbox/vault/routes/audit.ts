@@ -6,29 +6,29 @@ import {
   NO_CONTENT,
   type Route,
   type RouteContext,
-  type SimulatedAnswer,
+  type SimulatedResponse,
 } from "../route.ts";
 
 export const AUDIT_ROUTES: readonly Route[] = [
-  { method: "GET", path: "sys/audit", needs: ["read", "sudo"], onStandby: "read", answer: auditAnswer },
-  { method: "PUT", path: "sys/audit-hash/+", needs: ["update"], onStandby: "forwarded", answer: hashAnswer },
+  { method: "GET", path: "sys/audit", needs: ["read", "sudo"], onStandby: "read", handle: handleAudit },
+  { method: "PUT", path: "sys/audit-hash/+", needs: ["update"], onStandby: "forwarded", handle: handleHash },
   {
     method: "DELETE",
     path: "sys/audit/+",
     needs: ["delete", "sudo"],
     onStandby: "forwarded",
-    answer: disableAuditAnswer,
+    handle: handleDisableAudit,
   },
   {
     method: "GET",
     path: "sys/config/state/sanitized",
     needs: ["read"],
     onStandby: "read",
-    answer: ({ state }) => enveloped(declared(state) === undefined ? {} : { audits: declared(state) }),
+    handle: ({ state }) => enveloped(declared(state) === undefined ? {} : { audits: declared(state) }),
   },
 ];
 
-function auditAnswer({ state }: RouteContext): SimulatedAnswer {
+function handleAudit({ state }: RouteContext): SimulatedResponse {
   const device = (path: string) => ({
     description: "",
     local: false,
@@ -40,7 +40,7 @@ function auditAnswer({ state }: RouteContext): SimulatedAnswer {
 }
 
 /** Each device has its own salt, so the same value has a different hash in each log. */
-function hashAnswer({ state, path, body }: RouteContext): SimulatedAnswer {
+function handleHash({ state, path, body }: RouteContext): SimulatedResponse {
   const device = path.slice(path.lastIndexOf("/") + 1);
   const { input } = body;
   if (typeof input !== "string" || input === "") return errors(400, 'the "input" parameter is empty');
@@ -51,7 +51,7 @@ function hashAnswer({ state, path, body }: RouteContext): SimulatedAnswer {
 /**
  * OpenBao's devices come from its configuration file, so the API refuses to disable them. An unknown device is a 204.
  */
-function disableAuditAnswer({ state, path }: RouteContext): SimulatedAnswer {
+function handleDisableAudit({ state, path }: RouteContext): SimulatedResponse {
   const device = `${path.slice(path.lastIndexOf("/") + 1)}/`;
   if (!state.system.auditDevices.includes(device)) return NO_CONTENT;
   if (state.settings.product === "openbao") return errors(400, "cannot disable configuration-managed audit device");

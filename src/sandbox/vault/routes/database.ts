@@ -1,11 +1,11 @@
 import {
-  ANSWERS,
+  RESPONSES,
   enveloped,
   errors,
   NO_CONTENT,
   type Route,
   type RouteContext,
-  type SimulatedAnswer,
+  type SimulatedResponse,
 } from "../route.ts";
 
 /** The engine at `database/` has this connection, and a second one only while its user is shared. */
@@ -13,11 +13,17 @@ const CONNECTION = "orders";
 const SECOND = "reports";
 
 export const DATABASE_ROUTES: readonly Route[] = [
-  { method: "GET", path: "database/config/", needs: ["list"], onStandby: "read", answer: connectionsAnswer },
-  { method: "GET", path: "database/config/+", needs: ["read"], onStandby: "read", answer: connectionAnswer },
-  { method: "GET", path: "database/static-roles/", needs: ["list"], onStandby: "read", answer: () => ANSWERS.nothing },
-  { method: "PUT", path: "database/reset/+", needs: ["update"], onStandby: "forwarded", answer: loginAnswer },
-  { method: "PUT", path: "database/rotate-root/+", needs: ["update"], onStandby: "forwarded", answer: loginAnswer },
+  { method: "GET", path: "database/config/", needs: ["list"], onStandby: "read", handle: handleConnections },
+  { method: "GET", path: "database/config/+", needs: ["read"], onStandby: "read", handle: handleConnection },
+  {
+    method: "GET",
+    path: "database/static-roles/",
+    needs: ["list"],
+    onStandby: "read",
+    handle: () => RESPONSES.nothing,
+  },
+  { method: "PUT", path: "database/reset/+", needs: ["update"], onStandby: "forwarded", handle: handleLogin },
+  { method: "PUT", path: "database/rotate-root/+", needs: ["update"], onStandby: "forwarded", handle: handleLogin },
 ];
 
 function connectionsOf({ state }: RouteContext): readonly string[] {
@@ -28,12 +34,12 @@ function nameIn({ path }: RouteContext): string {
   return path.slice(path.lastIndexOf("/") + 1);
 }
 
-function connectionsAnswer(context: RouteContext): SimulatedAnswer {
+function handleConnections(context: RouteContext): SimulatedResponse {
   return enveloped({ keys: connectionsOf(context) });
 }
 
-function connectionAnswer(context: RouteContext): SimulatedAnswer {
-  if (!connectionsOf(context).includes(nameIn(context))) return ANSWERS.nothing;
+function handleConnection(context: RouteContext): SimulatedResponse {
+  if (!connectionsOf(context).includes(nameIn(context))) return RESPONSES.nothing;
   const { system, settings } = context.state;
   const login = system.database === "password in url" ? "vault:xxxxx" : "{{username}}:{{password}}";
   return enveloped({
@@ -44,14 +50,14 @@ function connectionAnswer(context: RouteContext): SimulatedAnswer {
   });
 }
 
-/** A rotation leaves no trace that a token could read, so it answers as a reset does. */
-function loginAnswer(context: RouteContext): SimulatedAnswer {
+/** A rotation leaves no trace that a token could read, so it responds as a reset does. */
+function handleLogin(context: RouteContext): SimulatedResponse {
   const name = nameIn(context);
   if (!connectionsOf(context).includes(name)) return failed(`failed to find entry for connection with name: "${name}"`);
   if (context.state.system.database !== "down") return NO_CONTENT;
   return failed("error verifying connection: dial tcp 192.0.2.5:5432: connect: connection refused");
 }
 
-function failed(why: string): SimulatedAnswer {
+function failed(why: string): SimulatedResponse {
   return errors(500, `1 error occurred:\n\t* ${why}\n\n`);
 }

@@ -9,7 +9,7 @@ import {
   vaultOnly,
   type Route,
   type RouteContext,
-  type SimulatedAnswer,
+  type SimulatedResponse,
   type VaultOnly,
 } from "../route.ts";
 import type { ClusterState } from "../state.ts";
@@ -20,9 +20,9 @@ const OTP_LENGTH = 26;
 type Kind = "rootGeneration" | "rekey";
 
 export const KEY_ROUTES: readonly Route[] = [
-  { method: "GET", path: "sys/key-status", needs: ["read"], onStandby: "read", answer: keyStatusAnswer },
-  { method: "PUT", path: "sys/rotate", needs: ["update", "sudo"], onStandby: "forwarded", answer: rotateAnswer },
-  // Key ceremonies: OpenBao wants a token and answers in an envelope. Vault has other paths, and before 2.0 neither.
+  { method: "GET", path: "sys/key-status", needs: ["read"], onStandby: "read", handle: handleKeyStatus },
+  { method: "PUT", path: "sys/rotate", needs: ["update", "sudo"], onStandby: "forwarded", handle: handleRotate },
+  // Key ceremonies: OpenBao wants a token and responds with an envelope. Vault has other paths, and before 2.0 neither.
   ...openBaoCeremony("sys/generate-root-token/attempt", "rootGeneration"),
   ...openBaoCeremony("sys/rotate/root/init", "rekey"),
   {
@@ -31,7 +31,7 @@ export const KEY_ROUTES: readonly Route[] = [
     path: "sys/rotate/recovery/init",
     needs: ["read"],
     onStandby: "read",
-    answer: ({ state }) =>
+    handle: ({ state }) =>
       unsealsItself(state)
         ? enveloped({ n: 0, required: state.settings.threshold, started: false, t: 0 })
         : errors(400, "unable to look up config: %!w(*errors.errorString=&{recovery not supported})"),
@@ -41,7 +41,7 @@ export const KEY_ROUTES: readonly Route[] = [
     path: "sys/generate-root/attempt",
     isConfigured: ({ system }) => system.isRootGenerationOpen === true,
     onStandby: "forwarded",
-    answer: (context) => raw(rootGeneration(context)),
+    handle: (context) => raw(rootGeneration(context)),
   },
   ...vaultCeremony("sys/generate-root/attempt", "rootGeneration"),
   ...vaultCeremony("sys/rekey/init", "rekey"),
@@ -50,17 +50,17 @@ export const KEY_ROUTES: readonly Route[] = [
     path: "sys/rekey-recovery-key/init",
     onStandby: "forwarded",
     openbao: errors(404, "unsupported path"),
-    answer: (context) =>
+    handle: (context) =>
       unsealsItself(context.state) ? raw(rekey(context)) : errors(400, "recovery rekeying not supported"),
   }),
 ];
 
-function keyStatusAnswer({ state }: RouteContext): SimulatedAnswer {
+function handleKeyStatus({ state }: RouteContext): SimulatedResponse {
   const { term, installedAt, encryptions } = state.system.keyring;
   return doubled({ encryptions, install_time: new Date(installedAt).toISOString(), term });
 }
 
-function rotateAnswer({ state, now }: RouteContext): SimulatedAnswer {
+function handleRotate({ state, now }: RouteContext): SimulatedResponse {
   rotateKeyring(state, now);
   return NO_CONTENT;
 }
@@ -70,17 +70,17 @@ export function rotateKeyring({ system }: ClusterState, now: Timestamp): void {
 }
 
 function openBaoCeremony(path: string, kind: Kind): readonly Route[] {
-  const read: Route["answer"] = (context) => enveloped(statusOf(kind, context));
+  const read: Route["handle"] = (context) => enveloped(statusOf(kind, context));
   const onStandby = kind === "rekey" ? "read" : "forwarded";
   return [
-    { product: "openbao", method: "GET", path, needs: ["read"], onStandby, answer: read },
+    { product: "openbao", method: "GET", path, needs: ["read"], onStandby, handle: read },
     {
       product: "openbao",
       method: "PUT",
       path,
       needs: ["update"],
       onStandby: "forwarded",
-      answer: (context) => enveloped(begin(kind, context)),
+      handle: (context) => enveloped(begin(kind, context)),
     },
     {
       product: "openbao",
@@ -88,7 +88,7 @@ function openBaoCeremony(path: string, kind: Kind): readonly Route[] {
       path,
       needs: ["delete"],
       onStandby: "forwarded",
-      answer: (context) => cancel(kind, context),
+      handle: (context) => cancel(kind, context),
     },
   ];
 }
@@ -96,18 +96,18 @@ function openBaoCeremony(path: string, kind: Kind): readonly Route[] {
 function vaultCeremony(path: string, kind: Kind): readonly Route[] {
   const shared = { path, onStandby: "forwarded", openbao: errors(405, "unsupported operation") } as const;
   return [
-    ...guardedFrom2({ ...shared, method: "GET", answer: (context) => raw(statusOf(kind, context)) }),
-    ...guardedFrom2({ ...shared, method: "PUT", answer: (context) => raw(begin(kind, context)) }),
-    ...guardedFrom2({ ...shared, method: "DELETE", answer: (context) => cancelByNonce(kind, context) }),
+    ...guardedFrom2({ ...shared, method: "GET", handle: (context) => raw(statusOf(kind, context)) }),
+    ...guardedFrom2({ ...shared, method: "PUT", handle: (context) => raw(begin(kind, context)) }),
+    ...guardedFrom2({ ...shared, method: "DELETE", handle: (context) => cancelByNonce(kind, context) }),
   ];
 }
 
 function guardedFrom2(open: VaultOnly): readonly Route[] {
-  const { method, path, answer } = open;
+  const { method, path, handle } = open;
   const needs = [({ GET: "read", PUT: "update", DELETE: "delete" } as const)[method]];
   return [
     ...vaultOnly({ ...open, major: 1 }),
-    { product: "vault", major: 2, method, path, needs, onStandby: "forwarded", answer },
+    { product: "vault", major: 2, method, path, needs, onStandby: "forwarded", handle },
   ];
 }
 
@@ -122,13 +122,13 @@ function begin(kind: Kind, context: RouteContext): Record<string, unknown> {
   return { ...rootGeneration(context), otp: randomBytes(OTP_LENGTH).toString("base64url").slice(0, OTP_LENGTH) };
 }
 
-function cancel(kind: Kind, { state }: RouteContext): SimulatedAnswer {
+function cancel(kind: Kind, { state }: RouteContext): SimulatedResponse {
   state.system[kind] = undefined;
   return NO_CONTENT;
 }
 
 /** Only a caller that knows the nonce can cancel a rekey. */
-function cancelByNonce(kind: Kind, context: RouteContext): SimulatedAnswer {
+function cancelByNonce(kind: Kind, context: RouteContext): SimulatedResponse {
   const begun = context.state.system[kind];
   const named = kind === "rootGeneration" || begun === undefined || context.body["nonce"] === begun.nonce;
   return named ? cancel(kind, context) : errors(400, "invalid request");
@@ -151,7 +151,7 @@ function rootGeneration({ state }: RouteContext): Record<string, unknown> {
   };
 }
 
-/** Only the active node keeps a rekey in memory; a standby that answers by itself knows of none. */
+/** Only the active node keeps a rekey in memory; a standby that responds by itself knows of none. */
 function rekey({ state, node }: RouteContext): Record<string, unknown> {
   const started = state.leader === node.name ? state.system.rekey : undefined;
   const required = state.settings.threshold;

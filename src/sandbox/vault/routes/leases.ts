@@ -1,14 +1,14 @@
 import { parseVersion } from "../../../lib/version.ts";
 import { splitNamespace, tablesOf } from "../namespaces.ts";
 import {
-  ANSWERS,
+  RESPONSES,
   doubled,
   enveloped,
   errors,
   NO_CONTENT,
   type Route,
   type RouteContext,
-  type SimulatedAnswer,
+  type SimulatedResponse,
 } from "../route.ts";
 import type { ClusterState } from "../state.ts";
 
@@ -22,43 +22,43 @@ const HOUR_MS = 3_600_000;
 const SECRETS_ENGINES = ["cubbyhole", "database", "identity", "secret", "sys"];
 
 export const LEASE_ROUTES: readonly Route[] = [
-  { method: "GET", path: `${LOOKUP}*`, needs: ["list", "sudo"], onStandby: "read", answer: leaseListAnswer },
-  { method: "PUT", path: "sys/leases/lookup", needs: ["update"], onStandby: "read", answer: leaseAnswer },
-  { method: "GET", path: "sys/leases/count", needs: ["read"], onStandby: "read", answer: leaseCountAnswer },
-  { method: "GET", path: "sys/leases", needs: ["read", "sudo"], onStandby: "read", answer: irrevocableAnswer },
-  { method: "PUT", path: "sys/leases/revoke", needs: ["update"], onStandby: "forwarded", answer: revokeAnswer },
+  { method: "GET", path: `${LOOKUP}*`, needs: ["list", "sudo"], onStandby: "read", handle: handleLeaseList },
+  { method: "PUT", path: "sys/leases/lookup", needs: ["update"], onStandby: "read", handle: handleLease },
+  { method: "GET", path: "sys/leases/count", needs: ["read"], onStandby: "read", handle: handleLeaseCount },
+  { method: "GET", path: "sys/leases", needs: ["read", "sudo"], onStandby: "read", handle: handleIrrevocable },
+  { method: "PUT", path: "sys/leases/revoke", needs: ["update"], onStandby: "forwarded", handle: handleRevoke },
   {
     method: "PUT",
     path: `${REVOKE_PREFIX}*`,
     needs: ["update", "sudo"],
     onStandby: "forwarded",
-    answer: revokePrefixAnswer,
+    handle: handleRevokePrefix,
   },
   {
     method: "GET",
     path: "sys/mounts",
     needs: ["read"],
     onStandby: "read",
-    answer: (context) => tableAnswer(enginesOf(context.state), "", context),
+    handle: (context) => mountTableResponse(enginesOf(context.state), "", context),
   },
   {
     method: "GET",
     path: "sys/auth",
     needs: ["read"],
     onStandby: "read",
-    answer: (context) => tableAnswer(tablesOf(context.state, context.namespace).authMethods, "auth_", context),
+    handle: (context) => mountTableResponse(tablesOf(context.state, context.namespace).authMethods, "auth_", context),
   },
 ];
 
 /** The names one level below the prefix; 404 if there are none. */
-function leaseListAnswer({ state, path, query, namespace = "" }: RouteContext): SimulatedAnswer {
-  if (query.get("list") !== "true") return ANSWERS.unsupported;
+function handleLeaseList({ state, path, query, namespace = "" }: RouteContext): SimulatedResponse {
+  if (query.get("list") !== "true") return RESPONSES.unsupported;
   const prefix = namespace + path.slice(LOOKUP.length);
   const below = (state.leases.ids ?? [])
     .filter((id) => isBelow(state, id, { namespace, prefix }))
     .map((id) => id.slice(prefix.length));
   const names = below.map((rest) => rest.slice(0, rest.indexOf("/") + 1) || rest);
-  return names.length === 0 ? ANSWERS.nothing : enveloped({ keys: [...new Set(names)].sort() });
+  return names.length === 0 ? RESPONSES.nothing : enveloped({ keys: [...new Set(names)].sort() });
 }
 
 /** A namespace neither lists nor revokes the leases of its children. */
@@ -71,7 +71,7 @@ function isBelow(
 }
 
 /** Every simulated lease was issued when the cluster started, and has just been renewed for an hour. */
-function leaseAnswer({ state, body, now, namespace = "" }: RouteContext): SimulatedAnswer {
+function handleLease({ state, body, now, namespace = "" }: RouteContext): SimulatedResponse {
   const { lease_id: id } = body;
   if (typeof id !== "string" || id === "") return errors(400, "lease_id must be specified");
   if (state.leases.ids?.includes(namespace + id) !== true) return errors(400, "invalid lease");
@@ -85,14 +85,14 @@ function leaseAnswer({ state, body, now, namespace = "" }: RouteContext): Simula
   });
 }
 
-function leaseCountAnswer({ state, query }: RouteContext): SimulatedAnswer {
-  if (query.get("type") !== "irrevocable") return ANSWERS.nothing;
+function handleLeaseCount({ state, query }: RouteContext): SimulatedResponse {
+  if (query.get("type") !== "irrevocable") return RESPONSES.nothing;
   const counts = state.leases.irrevocable;
   return enveloped({ counts, lease_count: Object.values(counts).reduce((sum, count) => sum + count, 0) });
 }
 
-function irrevocableAnswer({ state, query, namespace = "" }: RouteContext): SimulatedAnswer {
-  if (query.get("type") !== "irrevocable") return ANSWERS.nothing;
+function handleIrrevocable({ state, query, namespace = "" }: RouteContext): SimulatedResponse {
+  if (query.get("type") !== "irrevocable") return RESPONSES.nothing;
   const leases = namespace === "" ? irrevocableOf(state) : [];
   return enveloped({ lease_count: leases.length, leases });
 }
@@ -108,8 +108,8 @@ function irrevocableOf({ leases }: ClusterState) {
   );
 }
 
-/** The backend always accepts. An unknown id is answered well too. */
-function revokeAnswer({ state, body }: RouteContext): SimulatedAnswer {
+/** The backend always accepts. An unknown id succeeds too. */
+function handleRevoke({ state, body }: RouteContext): SimulatedResponse {
   const { ids: held = [], total, irrevocable } = state.leases;
   const ids = held.filter((id) => id !== body["lease_id"]);
   const mount = irrevocableOf(state).find(({ lease_id: id }) => id === body["lease_id"])?.mount_id;
@@ -119,7 +119,7 @@ function revokeAnswer({ state, body }: RouteContext): SimulatedAnswer {
 }
 
 /** Revokes at once; a real server works in the background. */
-function revokePrefixAnswer({ state, path, body, namespace = "" }: RouteContext): SimulatedAnswer {
+function handleRevokePrefix({ state, path, body, namespace = "" }: RouteContext): SimulatedResponse {
   if (path.endsWith("/")) return errors(400, "cannot write to a path ending in '/'");
   const prefix = `${namespace}${decodeURIComponent(path.slice(REVOKE_PREFIX.length))}/`;
   const held = state.leases.ids ?? [];
@@ -128,7 +128,11 @@ function revokePrefixAnswer({ state, path, body, namespace = "" }: RouteContext)
   return body["sync"] === false ? { ...enveloped(null), statusCode: 202 } : NO_CONTENT;
 }
 
-function tableAnswer(types: readonly string[], accessorPrefix: string, context: RouteContext): SimulatedAnswer {
+function mountTableResponse(
+  types: readonly string[],
+  accessorPrefix: string,
+  context: RouteContext,
+): SimulatedResponse {
   const table = Object.fromEntries(
     types.map((type) => [
       `${type}/`,
@@ -156,12 +160,12 @@ function enginesOf({ system }: ClusterState): readonly string[] {
 }
 
 /** No simulated plugin has help on any path. */
-export function helpAnswer(context: RouteContext): SimulatedAnswer {
+export function handleHelp(context: RouteContext): SimulatedResponse {
   const { state, path, namespace = "" } = context;
   const [root = "", method = ""] = path.split("/");
   if (!isMounted(state, namespace + path)) return errors(404, `no handler for route "${path}". route entry not found.`);
   return runningVersion(root === "auth" ? method : root, context) !== ""
-    ? ANSWERS.unsupported
+    ? RESPONSES.unsupported
     : errors(404, `no handler for route "${path}". route entry found, but backend is nil.`);
 }
 

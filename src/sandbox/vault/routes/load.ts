@@ -1,11 +1,11 @@
 import { createHash, randomUUID } from "node:crypto";
 import { metricsPage } from "../metrics-page.ts";
-import { enveloped, raw, type Route, type RouteContext, type SimulatedAnswer } from "../route.ts";
+import { enveloped, raw, type Route, type RouteContext, type SimulatedResponse } from "../route.ts";
 
 /** How many requests a noisy client has in flight. */
 const CROWD = 20;
 
-/** The requests that wait for a database that does not answer. */
+/** The requests that wait for a database that does not respond. */
 const HANGING = Array.from({ length: 12 }, () => "database/creds/app");
 const HANGING_MS = 44_100;
 
@@ -14,12 +14,12 @@ const OWN_PATH = "sys/in-flight-req";
 const GIB = 2 ** 30;
 
 export const LOAD_ROUTES: readonly Route[] = [
-  { method: "GET", path: "sys/metrics", needs: ["read"], onStandby: "redirected-by-vault", answer: metricsAnswer },
-  { method: "GET", path: OWN_PATH, needs: ["read"], onStandby: "redirected-by-vault", answer: inFlightAnswer },
-  { method: "GET", path: "sys/host-info", needs: ["read"], onStandby: "redirected-by-vault", answer: hostAnswer },
+  { method: "GET", path: "sys/metrics", needs: ["read"], onStandby: "redirected-by-vault", handle: handleMetrics },
+  { method: "GET", path: OWN_PATH, needs: ["read"], onStandby: "redirected-by-vault", handle: handleInFlight },
+  { method: "GET", path: "sys/host-info", needs: ["read"], onStandby: "redirected-by-vault", handle: handleHost },
 ];
 
-function metricsAnswer({ state, node, query, now }: RouteContext): SimulatedAnswer {
+function handleMetrics({ state, node, query, now }: RouteContext): SimulatedResponse {
   const format = query.get("format") ?? "";
   if (format !== "prometheus") {
     const headers = { "content-type": "text/plain" };
@@ -30,7 +30,7 @@ function metricsAnswer({ state, node, query, now }: RouteContext): SimulatedAnsw
 }
 
 /** Has no envelope, and includes this very request. */
-function inFlightAnswer({ state, node, token, now }: RouteContext): SimulatedAnswer {
+function handleInFlight({ state, node, token, now }: RouteContext): SimulatedResponse {
   const crowded = state.system.slowness === "client" && state.leader === node.name;
   const paths = [OWN_PATH, ...Array.from({ length: crowded ? CROWD : 0 }, (_, index) => `secret/app/${index}`)];
   const hanging = state.system.backend === "hangs" && state.leader === node.name ? HANGING : [];
@@ -56,7 +56,7 @@ function digestOf(text: string): string {
 }
 
 /** Two processors that are 10% or 97% busy, a disk with room or full, and memory that is plentiful or short. */
-function hostAnswer({ state, node, now }: RouteContext): SimulatedAnswer {
+function handleHost({ state, node, now }: RouteContext): SimulatedResponse {
   const { cpuBusy, diskFull } = node;
   const seconds = now / 1000;
   const busy = cpuBusy ? 0.97 : 0.1;

@@ -1,7 +1,7 @@
 import type { Timestamp } from "../../../lib/clock.ts";
 import { replicationOf } from "../replication.ts";
 import {
-  ANSWERS,
+  RESPONSES,
   enveloped,
   errors,
   NO_CONTENT,
@@ -9,7 +9,7 @@ import {
   vaultOnly,
   type Route,
   type RouteContext,
-  type SimulatedAnswer,
+  type SimulatedResponse,
 } from "../route.ts";
 import { hasHa, leaderSeenBy, takesPart, type ClusterState, type NodeState } from "../state.ts";
 import { forgetShares, giveShare, sealNode, unsealsItself } from "../transitions.ts";
@@ -19,18 +19,18 @@ const PERFORMANCE_MODE = { openbao: "primary", vault: "disabled" } as const;
 const YEAR_MS = 365 * 86_400_000;
 
 export const NODE_ROUTES: readonly Route[] = [
-  { method: "GET", path: "sys/health", answer: ({ state, node, now }) => healthAnswer(state, node, now) },
-  { method: "GET", path: "sys/seal-status", answer: ({ state, node }) => sealStatusAnswer(state, node) },
-  { method: "GET", path: "sys/leader", answer: ({ state, node }) => leaderAnswer(state, node) },
-  { method: "GET", path: "sys/init", answer: ({ node }) => raw({ initialized: node.initialized }) },
-  { method: "PUT", path: "sys/unseal", answer: unsealAnswer },
-  { method: "PUT", path: "sys/seal", needs: ["update", "sudo"], onStandby: "local", answer: sealAnswer },
+  { method: "GET", path: "sys/health", handle: ({ state, node, now }) => handleHealth(state, node, now) },
+  { method: "GET", path: "sys/seal-status", handle: ({ state, node }) => handleSealStatus(state, node) },
+  { method: "GET", path: "sys/leader", handle: ({ state, node }) => handleLeader(state, node) },
+  { method: "GET", path: "sys/init", handle: ({ node }) => raw({ initialized: node.initialized }) },
+  { method: "PUT", path: "sys/unseal", handle: handleUnseal },
+  { method: "PUT", path: "sys/seal", needs: ["update", "sudo"], onStandby: "local", handle: handleSeal },
   ...vaultOnly({
     method: "GET",
     path: "sys/seal-backend-status",
     onStandby: "local",
-    openbao: ANSWERS.badToken,
-    answer: ({ state }) =>
+    openbao: RESPONSES.badToken,
+    handle: ({ state }) =>
       raw({ healthy: state.kmsAvailable, backends: [{ name: state.settings.sealType, healthy: state.kmsAvailable }] }),
   }),
   ...vaultOnly({
@@ -38,7 +38,7 @@ export const NODE_ROUTES: readonly Route[] = [
     path: "sys/replication/status",
     onStandby: "local",
     openbao: errors(404, "unsupported path"),
-    answer: replicationAnswer,
+    handle: handleReplication,
   }),
   {
     product: "vault",
@@ -46,12 +46,12 @@ export const NODE_ROUTES: readonly Route[] = [
     path: "sys/license/status",
     needs: ["read"],
     onStandby: "forwarded",
-    answer: licenseAnswer,
+    handle: handleLicense,
   },
 ];
 
 /** The status codes are checked in Vault's order. */
-function healthAnswer(state: ClusterState, node: NodeState, now: Timestamp): SimulatedAnswer {
+function handleHealth(state: ClusterState, node: NodeState, now: Timestamp): SimulatedResponse {
   const { product } = state.settings;
   const active = state.leader === node.name;
   const led = !node.sealed && leaderSeenBy(state, node) !== undefined;
@@ -103,8 +103,8 @@ function vaultHealth(state: ClusterState, node: NodeState, now: Timestamp): Reco
   };
 }
 
-/** Answers 200 in every state. */
-function sealStatusAnswer(state: ClusterState, node: NodeState): SimulatedAnswer {
+/** Returns 200 in every state. */
+function handleSealStatus(state: ClusterState, node: NodeState): SimulatedResponse {
   const { sealType, shares, threshold, product } = state.settings;
   return raw({
     type: sealType,
@@ -128,10 +128,10 @@ function clusterNames({ settings, clusterId }: ClusterState): Record<string, str
   return { cluster_name: settings.clusterName, cluster_id: clusterId };
 }
 
-/** Without high availability the answer is the same, sealed or not. */
-function leaderAnswer(state: ClusterState, node: NodeState): SimulatedAnswer {
+/** Without high availability the response is the same, sealed or not. */
+function handleLeader(state: ClusterState, node: NodeState): SimulatedResponse {
   if (!hasHa(state.settings.storage)) return raw({ ha_enabled: false, ...vaultAlone(state) });
-  if (node.sealed) return ANSWERS.sealed;
+  if (node.sealed) return RESPONSES.sealed;
   const isSelf = state.leader === node.name;
   const leader = leaderSeenBy(state, node);
   return raw({
@@ -162,11 +162,11 @@ function vaultNeverActive(state: ClusterState): Record<string, unknown> {
   return { active_time: "0001-01-01T00:00:00Z", performance_standby: false };
 }
 
-function unsealAnswer({ state, node, body }: RouteContext): SimulatedAnswer {
+function handleUnseal({ state, node, body }: RouteContext): SimulatedResponse {
   if (!node.initialized) return errors(400, "Vault is not initialized");
   if (body["reset"] === true) {
     forgetShares(node);
-    return sealStatusAnswer(state, node);
+    return handleSealStatus(state, node);
   }
   const { key } = body;
   if (typeof key !== "string" || key === "") {
@@ -186,11 +186,11 @@ function unsealAnswer({ state, node, body }: RouteContext): SimulatedAnswer {
         "unable to retrieve stored keys: failed to decrypt keys from storage: the seal is unavailable",
       );
     default:
-      return sealStatusAnswer(state, node);
+      return handleSealStatus(state, node);
   }
 }
 
-function sealAnswer({ state, node }: RouteContext): SimulatedAnswer {
+function handleSeal({ state, node }: RouteContext): SimulatedResponse {
   if (state.settings.product === "vault" && state.leader !== node.name) {
     return errors(500, "vault cannot seal when in standby mode; please restart instead");
   }
@@ -198,19 +198,19 @@ function sealAnswer({ state, node }: RouteContext): SimulatedAnswer {
   return NO_CONTENT;
 }
 
-/** The answers of Vault Enterprise follow its documentation: no test compares them with a real server. */
+/** The responses of Vault Enterprise follow its documentation: no test compares them with a real server. */
 function isEnterprise({ version }: NodeState): boolean {
   return version.includes("+ent");
 }
 
-function replicationAnswer({ state, node }: RouteContext): SimulatedAnswer {
+function handleReplication({ state, node }: RouteContext): SimulatedResponse {
   const status = replicationOf(state.replication ?? "disabled");
   return enveloped(isEnterprise(node) ? { dr: status, performance: status } : { mode: "disabled" });
 }
 
 /** The licence expires a year after the cluster started. */
-function licenseAnswer({ state, node }: RouteContext): SimulatedAnswer {
-  if (!isEnterprise(node)) return ANSWERS.unsupported;
+function handleLicense({ state, node }: RouteContext): SimulatedResponse {
+  if (!isEnterprise(node)) return RESPONSES.unsupported;
   const end = new Date(state.system.startedAt + YEAR_MS).toISOString();
   return enveloped({ autoloading_used: true, autoloaded: { expiration_time: end, termination_time: end } });
 }

@@ -1,16 +1,16 @@
 import { DAY_MS } from "../../../lib/alert-thresholds.ts";
 import { certificateWithDates, crlWithDates } from "../der.ts";
-import { enveloped, type Route, type RouteContext, type SimulatedAnswer } from "../route.ts";
+import { enveloped, type Route, type RouteContext, type SimulatedResponse } from "../route.ts";
 
 const ISSUER = "1a2b3c4d-0000-4000-8000-000000000001";
 const HOUR_MS = DAY_MS / 24;
 
-const open = (path: string, answer: Route["answer"]): Route => ({
+const open = (path: string, handle: Route["handle"]): Route => ({
   method: "GET",
   path,
   onStandby: "read",
   isConfigured: ({ system }) => system.pki !== undefined,
-  answer,
+  handle,
 });
 const guarded = (path: string, data: (context: RouteContext) => unknown): Route => ({
   ...open(path, (context) => enveloped(data(context))),
@@ -23,7 +23,7 @@ export const PKI_ROUTES: readonly Route[] = [
     enveloped({ keys: [ISSUER], key_info: { [ISSUER]: { issuer_name: "root", is_default: true, key_id: ISSUER } } }),
   ),
   open("pki/issuer/+/json", (context) => enveloped(issuerOf(context))),
-  open("pki/issuer/+/crl/der", crlAnswer),
+  open("pki/issuer/+/crl/der", handleCrl),
   guarded("pki/issuer/+", (context) => ({ ...issuerOf(context), leaf_not_after_behavior: "err" })),
   guarded("pki/roles/", () => ({ keys: ["web"] })),
   guarded("pki/roles/web", () => ({ ttl: DAY_MS / 1000, max_ttl: 0, issuer_ref: "default", not_after: "" })),
@@ -38,7 +38,7 @@ function issuerOf({ state: { system } }: RouteContext): object {
   return { issuer_id: ISSUER, issuer_name: "root", certificate, ca_chain: [certificate] };
 }
 
-function crlAnswer({ state: { system } }: RouteContext): SimulatedAnswer {
+function handleCrl({ state: { system } }: RouteContext): SimulatedResponse {
   const builtAt = system.startedAt - (system.pki === "crl expired" ? 73 * HOUR_MS : 0);
   const body = crlWithDates("example.org", builtAt, builtAt + 72 * HOUR_MS);
   return { statusCode: 200, headers: { "content-type": "application/pkix-crl" }, body };

@@ -1,37 +1,37 @@
 import {
-  ANSWERS,
+  RESPONSES,
   enveloped,
   errors,
   NO_CONTENT,
   type Route,
   type RouteContext,
-  type SimulatedAnswer,
+  type SimulatedResponse,
 } from "../route.ts";
 import { isMounted } from "./leases.ts";
 
 const QUOTAS = "sys/quotas/rate-limit";
 
 export const QUOTA_ROUTES: readonly Route[] = [
-  { method: "GET", path: `${QUOTAS}/`, needs: ["list"], onStandby: "read", answer: quotasAnswer },
-  { method: "GET", path: `${QUOTAS}/+`, needs: ["read"], onStandby: "read", answer: quotaAnswer },
-  { method: "PUT", path: `${QUOTAS}/+`, needs: ["update"], onStandby: "forwarded", answer: writeQuotaAnswer },
-  { method: "DELETE", path: `${QUOTAS}/+`, needs: ["delete"], onStandby: "forwarded", answer: deleteQuotaAnswer },
-  { method: "GET", path: "sys/quotas/config", needs: ["read"], onStandby: "read", answer: quotaConfigAnswer },
+  { method: "GET", path: `${QUOTAS}/`, needs: ["list"], onStandby: "read", handle: handleQuotas },
+  { method: "GET", path: `${QUOTAS}/+`, needs: ["read"], onStandby: "read", handle: handleQuota },
+  { method: "PUT", path: `${QUOTAS}/+`, needs: ["update"], onStandby: "forwarded", handle: handleWriteQuota },
+  { method: "DELETE", path: `${QUOTAS}/+`, needs: ["delete"], onStandby: "forwarded", handle: handleDeleteQuota },
+  { method: "GET", path: "sys/quotas/config", needs: ["read"], onStandby: "read", handle: handleQuotaConfig },
 ];
 
-function quotasAnswer({ state }: RouteContext): SimulatedAnswer {
+function handleQuotas({ state }: RouteContext): SimulatedResponse {
   const keys = [...state.system.quotas.keys()];
-  return keys.length === 0 ? ANSWERS.nothing : enveloped({ keys });
+  return keys.length === 0 ? RESPONSES.nothing : enveloped({ keys });
 }
 
-function quotaAnswer({ state, path }: RouteContext): SimulatedAnswer {
+function handleQuota({ state, path }: RouteContext): SimulatedResponse {
   const name = nameIn(path);
   const quota = state.system.quotas.get(name);
-  if (quota === undefined) return ANSWERS.nothing;
+  if (quota === undefined) return RESPONSES.nothing;
   return enveloped({ block_interval: 0, inheritable: true, ...quota, name, role: "", type: "rate-limit" });
 }
 
-function writeQuotaAnswer({ state, path, body }: RouteContext): SimulatedAnswer {
+function handleWriteQuota({ state, path, body }: RouteContext): SimulatedResponse {
   const rate = Number(body["rate"]);
   if (!(rate > 0)) return errors(400, "'rate' is invalid");
   const { interval: text } = body;
@@ -45,12 +45,12 @@ function writeQuotaAnswer({ state, path, body }: RouteContext): SimulatedAnswer 
   return NO_CONTENT;
 }
 
-function deleteQuotaAnswer({ state, path }: RouteContext): SimulatedAnswer {
+function handleDeleteQuota({ state, path }: RouteContext): SimulatedResponse {
   state.system.quotas.delete(nameIn(path));
   return NO_CONTENT;
 }
 
-function quotaConfigAnswer(): SimulatedAnswer {
+function handleQuotaConfig(): SimulatedResponse {
   return enveloped({
     enable_rate_limit_audit_logging: false,
     enable_rate_limit_response_headers: false,

@@ -2,13 +2,13 @@ import { createHash } from "node:crypto";
 import { gzipSync } from "node:zlib";
 import type { Timestamp } from "../../../lib/clock.ts";
 import {
-  ANSWERS,
+  RESPONSES,
   enveloped,
   errors,
   NO_CONTENT,
   type Route,
   type RouteContext,
-  type SimulatedAnswer,
+  type SimulatedResponse,
 } from "../route.ts";
 import { hasHa, isVoter, nodeOf, takesPart, type ClusterState, type Member, type NodeState } from "../state.ts";
 import { quorumOf, removeMember, stepDown } from "../transitions.ts";
@@ -23,41 +23,41 @@ export const RAFT_ROUTES: readonly Route[] = [
     path: `${RAFT}/configuration`,
     needs: ["read"],
     onStandby: "read",
-    answer: ({ state, now }) => configurationAnswer(state, now),
+    handle: ({ state, now }) => handleConfiguration(state, now),
   },
   {
     method: "GET",
     path: `${RAFT}/autopilot/state`,
     needs: ["read"],
     onStandby: "forwarded",
-    answer: ({ state, now }) => autopilotAnswer(state, now),
+    handle: ({ state, now }) => handleAutopilot(state, now),
   },
   {
     method: "GET",
     path: "sys/ha-status",
     needs: ["read"],
     onStandby: "forwarded",
-    answer: ({ state }) => haStatusAnswer(state),
+    handle: ({ state }) => handleHaStatus(state),
   },
   {
     method: "GET",
     path: "sys/step-down",
     onStandby: "forwarded",
-    answer: () => ({ statusCode: 405, body: { errors: [] } }),
+    handle: () => ({ statusCode: 405, body: { errors: [] } }),
   },
-  { method: "PUT", path: "sys/step-down", needs: ["update", "sudo"], onStandby: "forwarded", answer: stepDownAnswer },
-  { method: "PUT", path: `${RAFT}/remove-peer`, needs: ["update"], onStandby: "forwarded", answer: removePeerAnswer },
+  { method: "PUT", path: "sys/step-down", needs: ["update", "sudo"], onStandby: "forwarded", handle: handleStepDown },
+  { method: "PUT", path: `${RAFT}/remove-peer`, needs: ["update"], onStandby: "forwarded", handle: handleRemovePeer },
   {
     method: "GET",
     path: `${RAFT}/snapshot`,
     needs: ["read"],
     onStandby: "redirected-by-vault",
-    answer: snapshotAnswer,
+    handle: handleSnapshot,
   },
 ];
 
 /** Lists all members, dead ones too. Without a leader, none is marked as one. */
-function configurationAnswer(state: ClusterState, now: Timestamp): SimulatedAnswer {
+function handleConfiguration(state: ClusterState, now: Timestamp): SimulatedResponse {
   const servers = state.members.map((member) => {
     const node = memberNode(state, member);
     return {
@@ -72,9 +72,9 @@ function configurationAnswer(state: ClusterState, now: Timestamp): SimulatedAnsw
 }
 
 /** The active node's view: a silent server stays healthy for a while. */
-function autopilotAnswer(state: ClusterState, now: Timestamp): SimulatedAnswer {
-  if (state.leader === undefined) return ANSWERS.noLeader;
-  const servers = state.members.map((member) => serverAnswer(state, member, now));
+function handleAutopilot(state: ClusterState, now: Timestamp): SimulatedResponse {
+  if (state.leader === undefined) return RESPONSES.noLeader;
+  const servers = state.members.map((member) => autopilotServerState(state, member, now));
   const voters = state.members.filter((member) => isVoter(state, member, now));
   const healthyVoters = servers.filter(({ healthy, status }) => healthy && status !== "non-voter").length;
   return enveloped({
@@ -86,7 +86,7 @@ function autopilotAnswer(state: ClusterState, now: Timestamp): SimulatedAnswer {
   });
 }
 
-function serverAnswer(
+function autopilotServerState(
   state: ClusterState,
   member: Member,
   now: Timestamp,
@@ -117,7 +117,7 @@ function memberNode(state: ClusterState, { raftNodeId }: Member): NodeState {
 }
 
 /** The leader, and the standbys that it hears from. */
-function haStatusAnswer(state: ClusterState): SimulatedAnswer {
+function handleHaStatus(state: ClusterState): SimulatedResponse {
   const nodes = state.nodes
     .filter((node) => takesPart(state, node))
     .map((node) => ({
@@ -130,20 +130,20 @@ function haStatusAnswer(state: ClusterState): SimulatedAnswer {
   return enveloped({ nodes });
 }
 
-function stepDownAnswer({ state, now }: RouteContext): SimulatedAnswer {
-  // Without high availability there is no node to hand over to, but the answer is the same.
+function handleStepDown({ state, now }: RouteContext): SimulatedResponse {
+  // Without high availability there is no node to hand over to, but the response is the same.
   if (hasHa(state.settings.storage)) stepDown(state, now);
   return NO_CONTENT;
 }
 
-function removePeerAnswer({ state, body, now }: RouteContext): SimulatedAnswer {
+function handleRemovePeer({ state, body, now }: RouteContext): SimulatedResponse {
   const { server_id: raftNodeId } = body;
   if (typeof raftNodeId !== "string" || raftNodeId === "") return errors(400, "no server id provided");
   removeMember(state, raftNodeId, now);
   return NO_CONTENT;
 }
 
-function snapshotAnswer({ state }: RouteContext): SimulatedAnswer {
+function handleSnapshot({ state }: RouteContext): SimulatedResponse {
   return { statusCode: 200, headers: { "content-type": "application/gzip" }, body: snapshotArchive(state.index) };
 }
 

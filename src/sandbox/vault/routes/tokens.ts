@@ -1,5 +1,5 @@
 import {
-  ANSWERS,
+  RESPONSES,
   doubled,
   enveloped,
   errors,
@@ -7,7 +7,7 @@ import {
   raw,
   type Route,
   type RouteContext,
-  type SimulatedAnswer,
+  type SimulatedResponse,
 } from "../route.ts";
 import type { Issued } from "../token-access.ts";
 
@@ -31,45 +31,45 @@ export const TOKEN_ROUTES: readonly Route[] = [
   login("approle"),
   login("kubernetes"),
   login("jwt"),
-  { method: "GET", path: "auth/token/lookup-self", needs: ["read"], onStandby: "read", answer: lookupSelfAnswer },
-  { method: "PUT", path: "auth/token/renew-self", needs: ["update"], onStandby: "forwarded", answer: renewSelfAnswer },
+  { method: "GET", path: "auth/token/lookup-self", needs: ["read"], onStandby: "read", handle: handleLookupSelf },
+  { method: "PUT", path: "auth/token/renew-self", needs: ["update"], onStandby: "forwarded", handle: handleRenewSelf },
   {
     method: "PUT",
     path: "auth/token/revoke-self",
     needs: ["update"],
     onStandby: "forwarded",
-    answer: revokeSelfAnswer,
+    handle: handleRevokeSelf,
   },
-  // Any valid token may ask. sealwatch does not read which mounts it is shown.
+  // Any valid token may read this. sealwatch does not read which mounts it is shown.
   {
     method: "GET",
     path: "sys/internal/ui/mounts",
     needs: [],
     onStandby: "read",
-    answer: () => enveloped({ auth: {}, secret: {} }),
+    handle: () => enveloped({ auth: {}, secret: {} }),
   },
-  { method: "PUT", path: "sys/capabilities-self", needs: ["update"], onStandby: "read", answer: capabilitiesAnswer },
+  { method: "PUT", path: "sys/capabilities-self", needs: ["update"], onStandby: "read", handle: handleCapabilities },
   {
     method: "GET",
     path: "auth/token/accessors/",
     needs: ["list", "sudo"],
     onStandby: "read",
-    answer: ({ access }) => enveloped({ keys: access.accessors() }),
+    handle: ({ access }) => enveloped({ keys: access.accessors() }),
   },
-  { method: "PUT", path: "auth/token/lookup-accessor", needs: ["update"], onStandby: "read", answer: accessorAnswer },
+  { method: "PUT", path: "auth/token/lookup-accessor", needs: ["update"], onStandby: "read", handle: handleAccessor },
   {
     method: "PUT",
     path: "auth/token/renew-accessor",
     needs: ["update"],
     onStandby: "forwarded",
-    answer: renewAccessorAnswer,
+    handle: handleRenewAccessor,
   },
   {
     method: "PUT",
     path: "auth/token/revoke-accessor",
     needs: ["update"],
     onStandby: "forwarded",
-    answer: revokeAccessorAnswer,
+    handle: handleRevokeAccessor,
   },
 ];
 
@@ -78,26 +78,26 @@ function login(mount: "approle" | "kubernetes" | "jwt"): Route {
   return {
     method: "PUT",
     path: `auth/${mount}/login`,
-    answer: (context) => {
-      if (context.node.sealed) return ANSWERS.sealed;
-      return context.state.leader === undefined ? ANSWERS.noLeader : loginAnswer(mount, context);
+    handle: (context) => {
+      if (context.node.sealed) return RESPONSES.sealed;
+      return context.state.leader === undefined ? RESPONSES.noLeader : handleLogin(mount, context);
     },
   };
 }
 
-function loginAnswer(mount: keyof typeof METHODS, { access, body, now }: RouteContext): SimulatedAnswer {
+function handleLogin(mount: keyof typeof METHODS, { access, body, now }: RouteContext): SimulatedResponse {
   const { role, secret, refusal } = METHODS[mount];
   const issued = access.logins.logIn(mount, body[role], body[secret], now);
-  return issued === undefined ? refusal : authAnswer(issued);
+  return issued === undefined ? refusal : authResponse(issued);
 }
 
-function authAnswer({ token, role, ttlSeconds }: Issued): SimulatedAnswer {
+function authResponse({ token, role, ttlSeconds }: Issued): SimulatedResponse {
   return raw({
     auth: { client_token: token, lease_duration: ttlSeconds, renewable: role.renewable ?? true, token_type: "service" },
   });
 }
 
-function lookupSelfAnswer({ access, token, now }: RouteContext): SimulatedAnswer {
+function handleLookupSelf({ access, token, now }: RouteContext): SimulatedResponse {
   const root = access.capabilities(token, "sys/health")?.[0] === "root";
   return enveloped({
     id: token,
@@ -106,7 +106,7 @@ function lookupSelfAnswer({ access, token, now }: RouteContext): SimulatedAnswer
     creation_ttl: root ? 0 : 86_400,
     display_name: root ? "root" : "token",
     entity_id: "",
-    // Like a periodic token that is always renewed for a day. The answer for a root token has no "renewable".
+    // Like a periodic token that is always renewed for a day. The response for a root token has no "renewable".
     ...(root
       ? { expire_time: null, ttl: 0 }
       : { expire_time: new Date(now + DAY_MS).toISOString(), ttl: DAY_MS / 1000, renewable: true }),
@@ -121,23 +121,23 @@ function lookupSelfAnswer({ access, token, now }: RouteContext): SimulatedAnswer
   });
 }
 
-function renewSelfAnswer({ access, token, now }: RouteContext): SimulatedAnswer {
+function handleRenewSelf({ access, token, now }: RouteContext): SimulatedResponse {
   const issued = access.logins.renew(token, now);
   if (issued === undefined || issued.role.renewable === false) return errors(400, "lease is not renewable");
-  return authAnswer(issued);
+  return authResponse(issued);
 }
 
-function revokeSelfAnswer({ access, token }: RouteContext): SimulatedAnswer {
+function handleRevokeSelf({ access, token }: RouteContext): SimulatedResponse {
   access.logins.revoke(token);
   return NO_CONTENT;
 }
 
-function capabilitiesAnswer({ access, token, body, namespace = "" }: RouteContext): SimulatedAnswer {
+function handleCapabilities({ access, token, body, namespace = "" }: RouteContext): SimulatedResponse {
   const paths = Array.isArray(body["paths"]) ? body["paths"].map(String) : [];
   return doubled(Object.fromEntries(paths.map((path) => [path, access.capabilities(token, namespace + path)])));
 }
 
-function accessorAnswer({ access, body, now }: RouteContext): SimulatedAnswer {
+function handleAccessor({ access, body, now }: RouteContext): SimulatedResponse {
   const { accessor } = body;
   if (typeof accessor !== "string" || accessor === "") return errors(400, "missing accessor");
   const token = access.tokenOf(accessor);
@@ -158,7 +158,7 @@ function accessorAnswer({ access, body, now }: RouteContext): SimulatedAnswer {
 }
 
 /** Every simulated token but the root token is periodic: it gets a day, whatever the request asks for. */
-function renewAccessorAnswer({ access, body }: RouteContext): SimulatedAnswer {
+function handleRenewAccessor({ access, body }: RouteContext): SimulatedResponse {
   const token = access.tokenOf(String(body["accessor"]));
   if (token === undefined) return errors(400, "1 error occurred:\n\t* invalid accessor\n\n");
   if (access.capabilities(token, "sys/health")?.[0] === "root") return errors(400, "lease is not renewable");
@@ -166,14 +166,14 @@ function renewAccessorAnswer({ access, body }: RouteContext): SimulatedAnswer {
 }
 
 /** An unknown accessor gets a 200 with a warning. */
-function revokeAccessorAnswer({ access, body }: RouteContext): SimulatedAnswer {
+function handleRevokeAccessor({ access, body }: RouteContext): SimulatedResponse {
   const { accessor } = body;
   if (typeof accessor !== "string" || accessor === "") return errors(400, "missing accessor");
   const token = access.tokenOf(accessor);
   if (token === undefined) {
-    const answer = enveloped(null);
+    const response = enveloped(null);
     const warnings = ["No token found with this accessor"];
-    return raw({ ...(answer.body as Record<string, unknown>), warnings });
+    return raw({ ...(response.body as Record<string, unknown>), warnings });
   }
   access.withdraw(token);
   return NO_CONTENT;

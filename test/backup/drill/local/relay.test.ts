@@ -9,7 +9,7 @@ import { temporaryDirectory } from "../../../support/temporary-directory.ts";
 
 async function startService(name: string) {
   const seen = { connections: 0 };
-  const server = createServer(({ url }, answer) => answer.end(`${name} ${url}`));
+  const server = createServer(({ url }, response) => response.end(`${name} ${url}`));
   await once(server.on("connection", () => (seen.connections += 1)).listen(0, "127.0.0.1"), "listening");
   const { port } = server.address() as AddressInfo;
   return {
@@ -28,15 +28,17 @@ async function relayFor(allow: readonly string[]) {
     ...relay,
     directory: directory.path,
     tunnel: async (path: string): Promise<string> => {
-      const asked = request({ socketPath, method: "CONNECT", path }).end();
-      const [{ statusCode }, socket] = (await once(asked, "connect")) as [IncomingMessage, Socket];
+      const outgoing = request({ socketPath, method: "CONNECT", path }).end();
+      const [{ statusCode }, socket] = (await once(outgoing, "connect")) as [IncomingMessage, Socket];
       if (statusCode === 200) return await get(socket);
       socket.destroy();
       return String(statusCode);
     },
     forward: async (path: string): Promise<string> => {
-      const [answer] = (await once(request({ socketPath, path, agent: false }).end(), "response")) as [IncomingMessage];
-      return `${answer.statusCode} ${await text(answer)}`;
+      const [response] = (await once(request({ socketPath, path, agent: false }).end(), "response")) as [
+        IncomingMessage,
+      ];
+      return `${response.statusCode} ${await text(response)}`;
     },
     [Symbol.asyncDispose]: async () => {
       relay.close();
@@ -69,7 +71,7 @@ describe("the relay to the key service", () => {
     expect(relay.refused()).toEqual([database.address]);
   });
 
-  it("answers 502 for an allowed address that is down", async () => {
+  it("returns 502 for an allowed address that is down", async () => {
     const kms = await startService("kms");
     await using relay = await relayFor([kms.address]);
     await kms[Symbol.asyncDispose]();

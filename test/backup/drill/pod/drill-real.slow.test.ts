@@ -36,9 +36,12 @@ describe("a restore drill in a Pod", () => {
         const userExists = await snapshotExpiredLease(source, database);
         site.kubelet.outside.add(database.port);
         const written = await site.settingsFor(source, kms);
-        const asked = { settings: { ...written, pod: { ...written.pod, image: site.image } }, cluster: { product } };
+        const drillOptions = {
+          settings: { ...written, pod: { ...written.pod, image: site.image } },
+          cluster: { product },
+        };
 
-        const result = await source.drill({ ...asked, ...untilRevocationFails() });
+        const result = await source.drill({ ...drillOptions, ...untilRevocationFails() });
 
         expect(failure(result)).toBe("passed");
         expect(result.stages.at(-1)?.text).toContain("The copy tried to revoke expired leases");
@@ -50,7 +53,7 @@ describe("a restore drill in a Pod", () => {
         expect(secrets.filter((secret) => shown.includes(secret))).toEqual([]);
 
         await source.drill({
-          ...asked,
+          ...drillOptions,
           progress: (text) => text.startsWith("Fetching") && (site.kubelet.plugin = "ignores policies"),
           beforeComparing: async () => await waitFor("the revocation", async () => !(await userExists()) || undefined),
         });
@@ -72,10 +75,13 @@ describe("a restore drill in a Pod", () => {
     afterEach(() => void (site.kubelet.plugin = "rejects"));
     afterAll(async () => await resources.disposeAsync());
 
-    type Asked = DrillOptions & { readonly pod?: object; readonly atPrompt?: (command: string) => Promise<unknown> };
+    type PodDrillOptions = DrillOptions & {
+      readonly pod?: object;
+      readonly atPrompt?: (command: string) => Promise<unknown>;
+    };
 
     /** `atPrompt` is called when the drill first asks for key shares. Every drill must leave nothing behind. */
-    async function drill({ pod, atPrompt, progress, ...options }: Asked = {}): Promise<string> {
+    async function drill({ pod, atPrompt, progress, ...options }: PodDrillOptions = {}): Promise<string> {
       const written = await site.settingsFor(source);
       let acting: Promise<unknown> | undefined;
       const outcome = await source

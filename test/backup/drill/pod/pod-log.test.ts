@@ -12,10 +12,10 @@ const at = (seconds: string, text: string): string => `2026-01-01T00:00:${second
 async function read(starts: number, ...connections: readonly (readonly string[])[]) {
   const stop = new AbortController();
   const { promise: allRead, resolve } = Promise.withResolvers<void>();
-  const asked: (string | undefined)[] = [];
+  const requests: (string | undefined)[] = [];
   async function* followLog(_pod: string, since: string | undefined): AsyncIterable<string> {
-    yield* connections[asked.push(since) - 1] ?? [];
-    if (asked.length === connections.length) resolve(stop.abort());
+    yield* connections[requests.push(since) - 1] ?? [];
+    if (requests.length === connections.length) resolve(stop.abort());
     throw new Error("the connection broke");
   }
   const timers = { after: (_ms: number, callback: () => void) => (queueMicrotask(callback), () => {}) };
@@ -23,7 +23,7 @@ async function read(starts: number, ...connections: readonly (readonly string[])
   const log = followPodLog(createServerLog([], LOCAL_NAMES, silentLogger), following);
   for (let start = 0; start < starts; start += 1) log.expectStart();
   await allRead;
-  return { ...log.observe(), asked };
+  return { ...log.observe(), asked: requests };
 }
 
 describe("the log of a scratch Pod", () => {

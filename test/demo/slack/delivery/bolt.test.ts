@@ -87,7 +87,7 @@ describe.each([
   { mode: "ExpressReceiver over http", start: startHttp },
   { mode: "SocketModeReceiver", start: startSocket },
 ])("what bolt reads of the stand-in, with $mode", ({ start }) => {
-  it("is a command with its acks, triggers and answers", async () => {
+  it("is a command with its acks, triggers and responses", async () => {
     await using slack = await openStandIn({ clock: { now: () => Date.now() } });
     await using bolt = await start(slack);
     expect(await slack.as("U1").slash("/vault", "modal")).toEqual({ outcome: "acked", payload: { text: "hello" } });
@@ -96,7 +96,7 @@ describe.each([
     expect(bolt.heard).toMatchObject([{ kind: "command", body: { command: "/vault", text: "modal", user_id: "U1" } }]);
   });
 
-  it("is a click with an answer at its response address", async () => {
+  it("is a click with a reply to its response URL", async () => {
     await using slack = await openStandIn({ clock: { now: () => Date.now() } });
     await using bolt = await start(slack);
     const { ts } = await call(slack, "chat.postMessage", { channel: "C1", text: "x", blocks: BUTTON_ROW });

@@ -61,7 +61,7 @@ describe("the stand-in in http mode", () => {
     });
   });
 
-  it("reads what to do with a modal from the answer", async () => {
+  it("reads what to do with a modal from the response", async () => {
     await using slack = await openStandIn();
     let reply: Reply = { status: 200 };
     await using app = await startTinyApp(SECRET, () => reply);
@@ -72,8 +72,8 @@ describe("the stand-in in http mode", () => {
       const fields = new URLSearchParams(app.got.at(-1)?.body);
       await call(slack, "views.open", { trigger_id: fields.get("trigger_id"), view: MODAL });
     };
-    const submitWith = async (answer: object | undefined): Promise<unknown> => {
-      reply = { status: 200, ...(answer === undefined ? {} : { body: JSON.stringify(answer) }) };
+    const submitWith = async (response: object | undefined): Promise<unknown> => {
+      reply = { status: 200, ...(response === undefined ? {} : { body: JSON.stringify(response) }) };
       return await slack.as("U1").submit("ask", { b: "because" });
     };
     await open();
@@ -134,7 +134,7 @@ describe("the stand-in in http mode", () => {
     });
   });
 
-  it("asks an address to prove itself", async () => {
+  it("verifies a request URL with a challenge", async () => {
     await using slack = await openStandIn();
     await using good = await startTinyApp(SECRET, ({ body }) => ({
       status: 200,

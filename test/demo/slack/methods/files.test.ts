@@ -1,11 +1,11 @@
 import { describe, expect, it } from "@jest/globals";
 import { webApi } from "@slack/bolt";
 import type { SlackStandIn } from "../../../../src/demo/slack/stand-in.ts";
-import { call, openStandIn, TOKENS, type Answer } from "../open-stand-in.ts";
+import { call, openStandIn, TOKENS, type JsonBody } from "../open-stand-in.ts";
 
 const BYTES = Buffer.from([0x89, 0x50, 0x4e, 0x47, 0x0d, 0x0a, 0x00, 0xff]);
 
-async function announce(slack: SlackStandIn, args: Readonly<Record<string, unknown>> = {}): Promise<Answer> {
+async function announce(slack: SlackStandIn, args: Readonly<Record<string, unknown>> = {}): Promise<JsonBody> {
   return await call(slack, "files.getUploadURLExternal", { filename: "chart.png", length: BYTES.length, ...args });
 }
 
@@ -15,13 +15,13 @@ async function upload(slack: SlackStandIn, body: Buffer = BYTES): Promise<string
   return String(id);
 }
 
-const image = (id: string): Answer => ({ type: "image", slack_file: { id }, alt_text: "leases, rising" });
+const image = (id: string): JsonBody => ({ type: "image", slack_file: { id }, alt_text: "leases, rising" });
 
 describe("files", () => {
   it("are there after their three calls, and then blocks can show them", async () => {
     await using slack = await openStandIn();
     const id = await upload(slack);
-    const show = async (): Promise<Answer> =>
+    const show = async (): Promise<JsonBody> =>
       await call(slack, "chat.postMessage", { channel: "C1", text: "x", blocks: [image(id)] });
     expect(await show()).toMatchObject({ error: "invalid_blocks" });
     expect(await call(slack, "files.completeUploadExternal", { files: [{ id, title: "Leases" }] })).toMatchObject({
@@ -34,7 +34,7 @@ describe("files", () => {
     expect(slack.messages()).toEqual([]);
     expect(await show()).toMatchObject({ ok: true });
     expect(
-      await fetch(`${slack.pageUrl}files/${id}`).then(async (answer) => new Uint8Array(await answer.arrayBuffer())),
+      await fetch(`${slack.pageUrl}files/${id}`).then(async (response) => new Uint8Array(await response.arrayBuffer())),
     ).toEqual(new Uint8Array(BYTES));
   });
 

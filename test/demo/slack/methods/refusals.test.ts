@@ -243,11 +243,11 @@ describe("scopes", () => {
 
   it("are listed in every response", async () => {
     await using slack = await openStandIn({ scopes: ["commands", "chat:write"] });
-    const answer = await fetch(`${slack.apiUrl}auth.test`, {
+    const response = await fetch(`${slack.apiUrl}auth.test`, {
       method: "POST",
       headers: { authorization: `Bearer ${TOKENS.botToken}` },
     });
-    expect(answer.headers.get("x-oauth-scopes")).toBe("commands,chat:write");
+    expect(response.headers.get("x-oauth-scopes")).toBe("commands,chat:write");
   });
 
   it("let the app write where it is not, with chat:write.public", async () => {

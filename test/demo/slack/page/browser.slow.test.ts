@@ -3,7 +3,7 @@ import { chromium, type Browser, type Page } from "playwright-core";
 import type { SlackStandIn } from "../../../../src/demo/slack/stand-in.ts";
 import { requireBinary } from "../../../support/binaries.ts";
 import { describeWith } from "../../../support/real.ts";
-import { BUTTON_ROW, call, connect, lastPayload, MODAL, openStandIn, until, type Answer } from "../open-stand-in.ts";
+import { BUTTON_ROW, call, connect, lastPayload, MODAL, openStandIn, until, type JsonBody } from "../open-stand-in.ts";
 
 /** Without these flags, Chromium contacts Google's hosts. */
 const QUIET = [
@@ -20,9 +20,9 @@ const SIZES = [
   { name: "a phone", width: 390, height: 844 },
 ];
 
-const plain = (text: string): Answer => ({ type: "plain_text", text });
-const mrkdwn = (text: string): Answer => ({ type: "mrkdwn", text });
-const rich = (text: string): Answer => ({
+const plain = (text: string): JsonBody => ({ type: "plain_text", text });
+const mrkdwn = (text: string): JsonBody => ({ type: "mrkdwn", text });
+const rich = (text: string): JsonBody => ({
   type: "rich_text",
   elements: [{ type: "rich_text_section", elements: [{ type: "text", text }] }],
 });
@@ -119,7 +119,7 @@ describeWith(["chromium"], "the stand-in's page in a browser", () => {
       element: { type: "external_select", action_id: "s", min_query_length: 0 },
     };
     const connection = await connect(slack, ({ payload }) => {
-      const { type } = payload as Answer;
+      const { type } = payload as JsonBody;
       if (type === "block_suggestion") return { options: [{ text: plain("vault-0"), value: "v0" }] };
       return type === "view_submission" ? { response_action: "errors", errors: { b: "not the name" } } : {};
     });

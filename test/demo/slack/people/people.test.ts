@@ -7,15 +7,15 @@ import {
   lastPayload,
   MODAL,
   openStandIn,
-  type Answer,
+  type JsonBody,
   type Connection,
 } from "../open-stand-in.ts";
 
-const plain = (text: string): Answer => ({ type: "plain_text", text });
-const option = (value: string): Answer => ({ text: plain(value), value });
+const plain = (text: string): JsonBody => ({ type: "plain_text", text });
+const option = (value: string): JsonBody => ({ text: plain(value), value });
 
 /** Opens a modal by a command. */
-async function openModal(slack: SlackStandIn, connection: Connection, view: Answer = MODAL): Promise<Answer> {
+async function openModal(slack: SlackStandIn, connection: Connection, view: JsonBody = MODAL): Promise<JsonBody> {
   await slack.as("U1").slash("/vault", "");
   return await call(slack, "views.open", { trigger_id: lastPayload(connection)["trigger_id"], view });
 }
@@ -75,7 +75,7 @@ describe("what people write", () => {
 });
 
 describe("the Home", () => {
-  const home = (text: string): Answer => ({
+  const home = (text: string): JsonBody => ({
     type: "home",
     blocks: [...BUTTON_ROW, { type: "section", text: { type: "mrkdwn", text } }],
   });
@@ -87,7 +87,7 @@ describe("the Home", () => {
     expect(lastPayload(connection)).toMatchObject({ event: { type: "app_home_opened", user: "U1", tab: "home" } });
     expect(slack.homes("U1")).toBeUndefined();
     const first = await call(slack, "views.publish", { user_id: "U1", view: home("one") });
-    const { hash, id } = first["view"] as Answer;
+    const { hash, id } = first["view"] as JsonBody;
     expect(await call(slack, "views.publish", { user_id: "U1", view: home("two"), hash })).toMatchObject({ ok: true });
     expect(await call(slack, "views.publish", { user_id: "U1", view: home("three"), hash })).toMatchObject({
       error: "hash_conflict",
@@ -114,13 +114,13 @@ describe("modals", () => {
     const connection = await connect(slack);
     const withButton = { ...MODAL, blocks: [...MODAL.blocks, ...BUTTON_ROW] };
     const { view } = await openModal(slack, connection, withButton);
-    const push = async (): Promise<Answer> => {
+    const push = async (): Promise<JsonBody> => {
       await slack.as("U1").click("ask", "go");
       return await call(slack, "views.push", { trigger_id: lastPayload(connection)["trigger_id"], view: withButton });
     };
     expect(await push()).toMatchObject({
       ok: true,
-      view: { previous_view_id: (view as Answer)["id"], root_view_id: (view as Answer)["id"] },
+      view: { previous_view_id: (view as JsonBody)["id"], root_view_id: (view as JsonBody)["id"] },
     });
     expect(await push()).toMatchObject({ ok: true });
     expect(await push()).toMatchObject({ error: "push_limit_reached" });
@@ -153,7 +153,7 @@ describe("modals", () => {
     await using slack = await openStandIn();
     const connection = await connect(slack);
     const { view } = await openModal(slack, connection);
-    const { id, hash } = view as Answer;
+    const { id, hash } = view as JsonBody;
     expect(await call(slack, "views.update", { view_id: id, hash, view: MODAL })).toMatchObject({ ok: true });
     expect(await call(slack, "views.update", { view_id: id, hash, view: MODAL })).toMatchObject({
       error: "hash_conflict",
@@ -163,7 +163,7 @@ describe("modals", () => {
 
   it("send every kind of input as slack does", async () => {
     await using slack = await openStandIn();
-    const input = (block_id: string, element: Answer): Answer => ({
+    const input = (block_id: string, element: JsonBody): JsonBody => ({
       type: "input",
       block_id,
       label: plain("l"),
@@ -180,7 +180,7 @@ describe("modals", () => {
       ],
     };
     const connection = await connect(slack, (envelope) =>
-      (envelope["payload"] as Answer)["type"] === "block_suggestion" ? { options: [option("f-1")] } : {},
+      (envelope["payload"] as JsonBody)["type"] === "block_suggestion" ? { options: [option("f-1")] } : {},
     );
     await openModal(slack, connection, view);
     await slack.as("U1").submit("ask", { one: "y", boxes: ["x"], found: "f-1" });
@@ -244,18 +244,18 @@ describe("selects in messages", () => {
       answer: { options: [option("x")], option_groups: [{ label: plain("g"), options: [option("y")] }] },
       says: "either options",
     },
-  ])("show what the app suggests, and complain of $name", async ({ answer, says }) => {
+  ])("show what the app suggests, and complain of $name", async ({ answer: response, says }) => {
     await using slack = await openStandIn();
-    const connection = await connect(slack, () => answer);
+    const connection = await connect(slack, () => response);
     const { ts } = await call(slack, "chat.postMessage", { channel: "C1", text: "x", blocks });
     await expect(slack.as("U1").suggest(String(ts), "search", "pr")).rejects.toThrow("after 3 characters");
-    const asked = slack.as("U1").suggest(String(ts), "search", "prod");
-    if (says === undefined) expect(await asked).toEqual([]);
-    else await expect(asked).rejects.toThrow(says);
+    const suggestions = slack.as("U1").suggest(String(ts), "search", "prod");
+    if (says === undefined) expect(await suggestions).toEqual([]);
+    else await expect(suggestions).rejects.toThrow(says);
     connection.socket.terminate();
   });
 
-  it("show nothing when the app does not answer", async () => {
+  it("show nothing when the app does not respond", async () => {
     await using slack = await openStandIn();
     const { ts } = await call(slack, "chat.postMessage", { channel: "C1", text: "x", blocks });
     await expect(slack.as("U1").suggest(String(ts), "search", "prod")).rejects.toThrow("did not answer");

@@ -22,7 +22,7 @@ export function endChildrenAfterEach(): void {
   });
 }
 
-/** A child process that answers line by line. */
+/** A child process that responds line by line. */
 export type Child = {
   readonly process: ChildProcess;
   /** Its next line; undefined when it has ended. */

@@ -83,7 +83,7 @@ describeWith(["postgresql"], "a connection to PostgreSQL that breaks", () => {
     expect(await other.locks.list()).toEqual([]);
   });
 
-  it("says that the fate of an append is not known, when nobody can be asked for long", async () => {
+  it("reports the outcome of an append as unknown when the server stays unreachable", async () => {
     proxy.cut({ ...APPEND, of: "answer", meanwhile: async () => proxy.refuse() });
     await expect(store.runs.append("R1", 1, [said("two")], summary())).rejects.toMatchObject({
       reason: "unreachable",
@@ -105,28 +105,28 @@ describeWith(["postgresql"], "a connection to PostgreSQL that breaks", () => {
     expect(await texts()).toEqual(["one"]);
   });
 
-  it.each<{ name: string; statement: string; ask: () => Promise<unknown>; answer: unknown }>([
+  it.each<{ name: string; statement: string; execute: () => Promise<unknown>; answer: unknown }>([
     {
       name: "a list",
       statement: "FROM sealwatch.runs",
-      ask: async () => (await store.runs.list({ limit: 1 })).length,
+      execute: async () => (await store.runs.list({ limit: 1 })).length,
       answer: 1,
     },
     {
       name: "the taking of a lock",
       statement: "INTO sealwatch.cluster_locks",
-      ask: async () => await store.locks.acquire("prod", "R1", 5),
+      execute: async () => await store.locks.acquire("prod", "R1", 5),
       answer: { runId: "R1", since: 5 },
     },
     {
       name: "a heartbeat",
       statement: "INTO sealwatch.holders",
-      ask: async () => await store.holders.beat("there:7:abc", 0),
+      execute: async () => await store.holders.beat("there:7:abc", 0),
       answer: undefined,
     },
-  ])("costs $name nothing: it is asked again on a new one", async ({ statement, ask, answer }) => {
+  ])("costs $name nothing: it is retried on a new one", async ({ statement, execute, answer }) => {
     proxy.cut({ statement, of: "answer" });
-    expect(await ask()).toEqual(answer);
+    expect(await execute()).toEqual(answer);
   });
 
   it("has its idle neighbours replaced too, which are as dead and do not say so", async () => {
@@ -136,7 +136,7 @@ describeWith(["postgresql"], "a connection to PostgreSQL that breaks", () => {
     await Promise.all(Array.from({ length: 5 }, async () => await store.runs.list({ limit: 1 })));
   });
 
-  it("does not ask again what would be answered differently the second time", async () => {
+  it("does not retry a statement whose result would differ the second time", async () => {
     await store.locks.acquire("prod", "R1", 5);
     proxy.cut({ statement: "DELETE FROM sealwatch.cluster_locks", of: "answer" });
     await expect(store.locks.release("prod", "R1")).rejects.toMatchObject({ reason: "unreachable", retryable: true });

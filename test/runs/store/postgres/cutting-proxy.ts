@@ -1,13 +1,13 @@
 import { once } from "node:events";
 import { connect, createServer, type AddressInfo, type Socket } from "node:net";
 
-/** Where the connection of a statement breaks: before the server sees it, or before its answer comes back. */
+/** Where the connection of a statement breaks: before the server sees it, or before its response comes back. */
 export type Cut = {
   /** Part of the statement's text. */
   readonly statement: string;
   /**
-   * `request`: the server never sees it. `answer`: the server carries it out, and its answer is lost. `late`: the server sees it only when
-   * `deliver` is called, long after its client gave it up.
+   * `request`: the server never sees it. `answer`: the server carries it out, and its response is lost. `late`: the
+   * server sees it only when `deliver` is called, long after its client gave it up.
    */
   readonly of: "request" | "answer" | "late";
   /** Happens at the cut, before the client learns of it. */
@@ -19,7 +19,7 @@ export type CuttingProxy = AsyncDisposable & {
   readonly port: number;
   /** Breaks the connection on which the statement is said next; once. */
   readonly cut: (cut: Cut) => void;
-  /** Sends the server what was held back, and waits until it has answered. */
+  /** Sends the server what was held back, and waits until it has responded. */
   readonly deliver: () => Promise<void>;
   /** From now on every new connection is closed at once. */
   readonly refuse: () => void;
@@ -77,7 +77,7 @@ function forward(state: State, client: Socket, server: Socket): void {
     const cut = state.next;
     if (cut !== undefined && bytes.includes(cut.statement)) {
       state.next = undefined;
-      state.held = async () => await answerTo(bytes, server);
+      state.held = async () => await sendAndAwaitResponse(bytes, server);
       void breakAt(cut, { client, server, bytes });
     } else if (!state.frozen.has(client)) server.write(bytes);
   });
@@ -88,14 +88,14 @@ type Broken = { readonly client: Socket; readonly server: Socket; readonly bytes
 async function breakAt({ of, meanwhile }: Cut, { client, server, bytes }: Broken): Promise<void> {
   server.removeAllListeners("data");
   if (of === "late") client.removeAllListeners("close");
-  if (of === "answer") await answerTo(bytes, server);
+  if (of === "answer") await sendAndAwaitResponse(bytes, server);
   await meanwhile?.();
   client.destroy();
   if (of !== "late") server.destroy();
 }
 
-/** The server answers when it has committed. */
-async function answerTo(bytes: Buffer, server: Socket): Promise<void> {
+/** The server responds when it has committed. */
+async function sendAndAwaitResponse(bytes: Buffer, server: Socket): Promise<void> {
   server.write(bytes);
   await once(server, "data");
 }

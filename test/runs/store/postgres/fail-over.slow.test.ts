@@ -11,7 +11,7 @@ import { optionsFor, testServer } from "./test-database.ts";
 
 const APPENDS = 200;
 
-/** Appends until it is there; a failure is asked after, as the program would, before anything is tried again. */
+/** Appends until the event is stored. Like sealwatch, it checks the outcome of a failure before it retries. */
 async function appendSurely({ runs }: Store, runId: string, place: number): Promise<void> {
   for (;;) {
     try {

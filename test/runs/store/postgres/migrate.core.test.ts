@@ -21,7 +21,7 @@ async function appendAsBefore(database: Database, runId: string, closes = false)
   const values = [runId, 0, randomUUID(), "before", [writeEvent(event)], closes, ...summed];
   const places = values.map((_, index) => `$${index + 1}`).join(", ");
   const text = `SELECT appended, version FROM sealwatch.append(${places})`;
-  const rows = await database.ask({ what: "append", again: "unsent" }, { text, values });
+  const rows = await database.execute({ what: "append", again: "unsent" }, { text, values });
   expect(rows).toEqual([{ appended: true, version: 1 }]);
 }
 
@@ -38,7 +38,7 @@ describeWith(["postgresql"], "a database of a version that knew no outbox", () =
 
   async function putAsBefore(key: string, receivedAt: number, body: string): Promise<void> {
     const text = "INSERT INTO sealwatch.alert_groups VALUES ($1, $2, $3)";
-    await before.ask({ what: "put", again: "unsent" }, { text, values: [key, receivedAt, body] });
+    await before.execute({ what: "put", again: "unsent" }, { text, values: [key, receivedAt, body] });
   }
 
   it("has in the outbox what is still going on, once, and nothing that ended", async () => {

@@ -5,7 +5,7 @@ import { FailureError, type FailureReason } from "../../../../src/lib/failure.ts
 import { Secret } from "../../../../src/lib/secret.ts";
 import type { PostgresOptions } from "../../../../src/runs/store/postgres/connection.ts";
 import { openDatabase } from "../../../../src/runs/store/postgres/database.ts";
-import { askVersion } from "../../../../src/runs/store/postgres/open.ts";
+import { fetchVersion } from "../../../../src/runs/store/postgres/open.ts";
 import { ROLE } from "../../../support/postgresql.ts";
 import { describeWith } from "../../../support/real.ts";
 import { onlyDue } from "../outbox.contract.ts";
@@ -72,26 +72,26 @@ describeWith(["postgresql"], "opening a PostgreSQL store", () => {
 
   it("has commits that wait for the disk, statements that end, and no surprises of isolation, whatever the server's defaults are", async () => {
     const database = openDatabase(optionsFor(server(), await emptyDatabase()));
-    const rows = await database.ask({ what: "read the settings", again: "once" }, { text: SETTINGS });
+    const rows = await database.execute({ what: "read the settings", again: "once" }, { text: SETTINGS });
     expect(rows).toEqual([{ commit: "on", timeout: "5s", isolation: "read committed" }]);
     await database.close();
   });
 
-  it("asks for the password at every new connection, so that it can be rotated", async () => {
-    let asked = 0;
+  it("reads the password at every new connection, so that it can be rotated", async () => {
+    let reads = 0;
     const readPassword = async () => {
-      asked += 1;
+      reads += 1;
       return new Secret(ROLE.password);
     };
     const store = await open({ readPassword });
     await Promise.all(Array.from({ length: 3 }, async () => await store.runs.list({ limit: 1 })));
-    expect(asked).toBeGreaterThan(1);
+    expect(reads).toBeGreaterThan(1);
     await store.close();
   });
 
   it("reports the version of a server whose database it leaves as it is", async () => {
     const database = await emptyDatabase();
-    const said = await askVersion(optionsFor(server(), database));
+    const said = await fetchVersion(optionsFor(server(), database));
     expect(said).toMatch(new RegExp(`^PostgreSQL database ${database} on 127.0.0.1:\\d+, version \\d+`, "u"));
     expect(await server().execute(database, "SELECT to_regnamespace('sealwatch') AS schema")).toEqual([
       { schema: null },

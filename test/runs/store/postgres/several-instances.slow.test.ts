@@ -52,11 +52,11 @@ describeWith(["postgresql"], "two instances on one PostgreSQL", () => {
 
   it("have one holder of a cluster's lock, and agree on it", async () => {
     for (let round = 0; round < ROUNDS; round++) {
-      const answers = await Promise.all([
+      const results = await Promise.all([
         left.locks.acquire(`c${round}`, "R1", 1),
         right.locks.acquire(`c${round}`, "R2", 2),
       ]);
-      expect(answers[0]).toEqual(answers[1]);
+      expect(results[0]).toEqual(results[1]);
     }
   });
 

@@ -14,10 +14,10 @@ const IS_ENCRYPTED = { text: "SELECT ssl FROM pg_stat_ssl WHERE pid = pg_backend
 describeWith(["postgresql", "openssl"], "TLS to PostgreSQL", () => {
   const { server, emptyDatabase } = testServer({ tls: true });
 
-  const askOver = async (tls: PostgresTls, host = "127.0.0.1"): Promise<unknown> => {
+  const queryOver = async (tls: PostgresTls, host = "127.0.0.1"): Promise<unknown> => {
     const database = openDatabase({ ...optionsFor(server(), await emptyDatabase()), host, tls });
     try {
-      return (await database.ask({ what: "ask", again: "once" }, IS_ENCRYPTED))[0];
+      return (await database.execute({ what: "ask", again: "once" }, IS_ENCRYPTED))[0];
     } finally {
       await database.close();
     }
@@ -40,7 +40,7 @@ describeWith(["postgresql", "openssl"], "TLS to PostgreSQL", () => {
     { name: "verify-ca, whatever the name", tls: (caFile) => ({ mode: "verify-ca", caFile, serverName: "other" }) },
     { name: "require, whoever answers", tls: () => ({ mode: "require" }) },
   ])("is spoken with $name", async ({ tls, host }) => {
-    expect(await askOver(tls(server().caFile ?? ""), host)).toEqual({ ssl: true });
+    expect(await queryOver(tls(server().caFile ?? ""), host)).toEqual({ ssl: true });
   });
 
   it("trusts a renewed authority at the next connection", async () => {
@@ -49,18 +49,18 @@ describeWith(["postgresql", "openssl"], "TLS to PostgreSQL", () => {
     await writeFile(caFile, rootCertificates[0] ?? "");
     const tls = { mode: "verify-full", caFile } as const;
     const database = openDatabase({ ...optionsFor(server(), await emptyDatabase()), tls });
-    const ask = async () => await database.ask({ what: "ask", again: "once" }, IS_ENCRYPTED);
+    const query = async () => await database.execute({ what: "ask", again: "once" }, IS_ENCRYPTED);
     try {
-      await expect(ask()).rejects.toThrow("unknown CA");
+      await expect(query()).rejects.toThrow("unknown CA");
       await copyFile(server().caFile ?? "", caFile);
-      expect(await ask()).toEqual([{ ssl: true }]);
+      expect(await query()).toEqual([{ ssl: true }]);
     } finally {
       await database.close();
     }
   });
 
   it("is not spoken when it is disabled", async () => {
-    expect(await askOver({ mode: "disable" })).toEqual({ ssl: false });
+    expect(await queryOver({ mode: "disable" })).toEqual({ ssl: false });
   });
 
   it.each<Case & { readonly reason: FailureReason; readonly says: string }>([
@@ -96,7 +96,7 @@ describeWith(["postgresql", "openssl"], "TLS to PostgreSQL", () => {
       says: "cannot use store.postgres.tls.caFile: the file /not/there.pem cannot be read (ENOENT)",
     },
   ])("refuses $name", async ({ tls, host, reason, says }) => {
-    await expect(askOver(tls(server().caFile ?? ""), host)).rejects.toMatchObject({
+    await expect(queryOver(tls(server().caFile ?? ""), host)).rejects.toMatchObject({
       reason,
       message: expect.stringContaining(says),
     });

@@ -63,11 +63,11 @@ describe("checking a whole file", () => {
 describe("the watch on a file", () => {
   it("checks it a minute after the start and then once a day, and reports damage until it is gone", async () => {
     const time = createManualTime();
-    const answers = [new Error("it is damaged"), undefined];
+    const results = [new Error("it is damaged"), undefined];
     let checks = 0;
     const poll = createFileWatch("sealwatch.db", time.clock, async () => {
-      const answer = answers[checks++];
-      if (answer !== undefined) throw answer;
+      const result = results[checks++];
+      if (result !== undefined) throw result;
     });
     const pollAfter = async (ms: number): Promise<void> => {
       await time.advance(ms);

@@ -10,7 +10,7 @@ import { pageOfRun } from "../../web/runs.ts";
 import { draw, loaded, messageOf } from "../../slack/draw/draw.ts";
 import { actor, attemptId, given, play, T0, toAttempted } from "./run-specification.ts";
 
-const ANSWERED_AT = T0 + 7;
+const RESPONDED_AT = T0 + 7;
 const OUTPUT = { exit_code: 0 };
 
 function toCall(withoutProof: Plan["withoutProof"]): readonly RunCommand[] {
@@ -21,11 +21,11 @@ function toCall(withoutProof: Plan["withoutProof"]): readonly RunCommand[] {
   );
 }
 
-function answer(parts: Partial<Command<"record-performed">> = {}): RunCommand {
+function response(parts: Partial<Command<"record-performed">> = {}): RunCommand {
   const good = { outcome: { ok: true, value: OUTPUT }, answered: "ended with code 0" } as const;
   return {
     type: "record-performed",
-    at: ANSWERED_AT,
+    at: RESPONDED_AT,
     attempt: attemptId,
     epoch: 0,
     credential: undefined,
@@ -36,7 +36,7 @@ function answer(parts: Partial<Command<"record-performed">> = {}): RunCommand {
 
 function endedBadly(reason: "server-error" | "denied" = "server-error"): RunCommand {
   const failure = { reason, message: "it ended with code 3", retryable: false };
-  return answer({
+  return response({
     outcome: { ok: false, failure },
     answered: undefined,
     showsFailure: true,
@@ -44,7 +44,7 @@ function endedBadly(reason: "server-error" | "denied" = "server-error"): RunComm
   });
 }
 
-function probe(verdict: "done" | "unknown", at = ANSWERED_AT): RunCommand {
+function probe(verdict: "done" | "unknown", at = RESPONDED_AT): RunCommand {
   return { type: "record-probe", at, attempt: attemptId, verdict, evidence: "it is gone" };
 }
 
@@ -53,23 +53,23 @@ function callStep({ steps }: OpenRun) {
 }
 
 describe("a call without a proof", () => {
-  it("ends its step at once where a good answer suffices, and says that nothing verified it", () => {
+  it("ends its step at once where a successful response suffices, and says that nothing verified it", () => {
     const run = given(...toCall("answer-suffices"))
-      .when(answer({ answered: "answered 204" }))
+      .when(response({ answered: "answered 204" }))
       .thenEvents("ProbeBegun", "StepSucceeded", "StepStarted", "WaitBegun");
     expect(callStep(run)?.text).toBe("answered 204; nothing verifies its effect");
   });
 
   it("asks people at once where it does not, and keeps the outputs for the steps after it", () => {
-    const asked = given(...toCall("people-decide"))
-      .when(answer())
+    const undecided = given(...toCall("people-decide"))
+      .when(response())
       .thenEvents("ProbeBegun", "OutcomeUnknown");
-    expect(viewRun(asked).stateText).toContain("it ended with code 0, and nothing verifies its effect");
+    expect(viewRun(undecided).stateText).toContain("it ended with code 0, and nothing verifies its effect");
     const done: RunCommand = { type: "mark-done", at: T0 + 8, step: "remove", by: actor("bob"), reason: "I looked" };
-    expect(play([...toCall("people-decide"), answer(), done]).run).toMatchObject({ results: { remove: OUTPUT } });
+    expect(play([...toCall("people-decide"), response(), done]).run).toMatchObject({ results: { remove: OUTPUT } });
   });
 
-  it.each(["answer-suffices", "people-decide"] as const)("asks people at once after a bad answer (%s)", (kind) => {
+  it.each(["answer-suffices", "people-decide"] as const)("asks people at once after an error response (%s)", (kind) => {
     const run = given(...toCall(kind))
       .when(endedBadly())
       .thenEvents("ProbeBegun", "OutcomeUnknown");
@@ -77,7 +77,7 @@ describe("a call without a proof", () => {
     expect(callStep(run)?.printed?.text).toBe("no such host");
   });
 
-  it("simply fails when the answer proves that nothing was done", () => {
+  it("simply fails when the response proves that nothing was done", () => {
     expect(given(...toCall("answer-suffices")).when(endedBadly("denied")).events).toMatchObject([
       { type: "StepStuck" },
     ]);
@@ -98,7 +98,7 @@ describe("a call without a proof", () => {
 
 describe("a call with a proof", () => {
   it("shows its response and then the proof", () => {
-    const { run } = play([...toAttempted, answer(), probe("done")]);
+    const { run } = play([...toAttempted, response(), probe("done")]);
     expect(callStep(run as OpenRun)?.text).toBe("ended with code 0; proof: it is gone");
   });
 
@@ -127,7 +127,7 @@ describe("the caption of a program's output", () => {
 
 describe("a program's output in the views", () => {
   const HOSTILE = "```\n<!here> <b>*bold*</b> [a](https://evil.example)";
-  const proven = (printed: Printed) => play([...toAttempted, answer({ printed }), probe("done")]).events;
+  const proven = (printed: Printed) => play([...toAttempted, response({ printed }), probe("done")]).events;
   const events = proven({ text: `${HOSTILE}\n`, cut: false });
   const STEP = "run:R1/step:remove:1";
 
@@ -175,8 +175,8 @@ describe("a program's output in the views", () => {
   });
 
   it("is shown to the people who must decide, in the terminal and in Slack", () => {
-    const asked = play([...toCall("people-decide"), endedBadly()]).events;
-    expect(renderRun(loaded(asked).run).at(-1)?.lines).toContain("    │ no such host");
-    expect(JSON.stringify(draw(asked).messages)).toContain("The program wrote:\\n```\\nno such host\\n```");
+    const undecided = play([...toCall("people-decide"), endedBadly()]).events;
+    expect(renderRun(loaded(undecided).run).at(-1)?.lines).toContain("    │ no such host");
+    expect(JSON.stringify(draw(undecided).messages)).toContain("The program wrote:\\n```\\nno such host\\n```");
   });
 });

@@ -3,8 +3,8 @@ import { actions } from "../../src/actions/registry.ts";
 import { contextOf } from "../contracts/action.contract.ts";
 import type { FakeCluster } from "./fake-cluster.ts";
 
-/** Everything that can be asked of one action, on fake clusters. */
-export type AskedAction = {
+/** An action's operations, bound to one input, for use on fake clusters. */
+export type BoundAction = {
   readonly facts: (fake: FakeCluster) => Promise<readonly Precondition[]>;
   /** Names of the facts that do not hold. */
   readonly broken: (fake: FakeCluster) => Promise<readonly string[]>;
@@ -17,8 +17,8 @@ export type AskedAction = {
 /** When the attempt was, and what time it is now by our clock. */
 export type ProbeOptions = { readonly at?: number; readonly now?: number };
 
-/** Finds an action by its name, to be asked with one input and, where given, other services. */
-export function askAction(name: string, input: Values, services: ActionContext["services"] = {}): AskedAction {
+/** Finds an action by name, and binds it to an input and optional services. */
+export function bindAction(name: string, input: Values, services: ActionContext["services"] = {}): BoundAction {
   const action: Action | undefined = actions.get(name);
   if (action === undefined) throw new Error(`there is no action ${name}`);
   const context = (fake: FakeCluster): ActionContext => {

@@ -30,7 +30,7 @@ export const REPLY_KEYS = Object.keys(REPLY) as readonly (keyof Reply)[];
 const Name = z.string().min(1).optional();
 
 /** What the world answers to a call of one's own, to a program under `exec`, or to an HTTP probe. */
-export const Answer = z
+export const ScriptedResponse = z
   .strictObject({
     call: Name.describe("The name of a call under `calls` in the configuration."),
     exec: Name.describe("The name of a program under `exec` in the configuration."),
@@ -53,19 +53,19 @@ export const Answer = z
       .describe("What the call's `proof`, or the program's `verify`, reads."),
     deliver: Reply.optional().describe("What the service answers to the call's `deliver`."),
   })
-  .refine((answer) => KINDS.filter((kind) => answer[kind] !== undefined).length === 1, {
+  .refine((response) => KINDS.filter((kind) => response[kind] !== undefined).length === 1, {
     error: "exactly one of call, exec, probe is wanted",
   });
-export type Answer = z.infer<typeof Answer>;
+export type ScriptedResponse = z.infer<typeof ScriptedResponse>;
 
 const KINDS = ["call", "exec", "probe"] as const;
 
-/** What an answer is for. */
+/** The call, program or probe that a scripted response is for. */
 export type Subject = { readonly kind: (typeof KINDS)[number]; readonly name: string };
 
-export function subjectOf(answer: Answer): Subject {
-  const kind = KINDS.find((each) => answer[each] !== undefined) ?? "call";
-  return { kind, name: answer[kind] ?? "" };
+export function subjectOf(response: ScriptedResponse): Subject {
+  const kind = KINDS.find((each) => response[each] !== undefined) ?? "call";
+  return { kind, name: response[kind] ?? "" };
 }
 
 /** The only sections of the configuration that a test reads. */

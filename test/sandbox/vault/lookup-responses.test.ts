@@ -4,7 +4,10 @@ import type { VaultCluster } from "../../../src/vault/cluster.ts";
 import { createVaultCluster } from "../../../src/vault/create-cluster.ts";
 import { leaseById } from "../../../src/vault/endpoints/leases.ts";
 
-/** What both kinds of cluster answer is in test/contracts/vault-leases.contract.ts; these leases only the simulation has. */
+/**
+ * The responses of both kinds of cluster are tested in test/contracts/vault-leases.contract.ts; only the simulation has
+ * these leases.
+ */
 describe("the simulated lookup of a lease", () => {
   const NOW = Date.UTC(2026, 10, 22);
   let server: SimulatedCluster;

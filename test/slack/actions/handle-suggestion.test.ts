@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
-import { checkOptionsAnswer } from "../../../src/demo/slack/check/payload.ts";
-import { answerSuggestion } from "../../../src/slack/actions/search.ts";
+import { checkOptionsResponse } from "../../../src/demo/slack/check/payload.ts";
+import { handleSuggestion } from "../../../src/slack/actions/search.ts";
 import { startRunModal } from "../../../src/slack/actions/start-form.ts";
 import type { Bot } from "../../../src/slack/bot.ts";
 import { ACTIONS, BLOCKS, VIEWS } from "../../../src/slack/ids.ts";
@@ -11,10 +11,10 @@ import { clusterOf } from "../world.ts";
 const NODES = Array.from({ length: 150 }, (_, index) => `vault-${index}`);
 const CLUSTERS = [clusterOf("prod", NODES), clusterOf("staging", ["vault-s0"])];
 
-type Asked = Readonly<Record<string, unknown>>;
+type SuggestionRequest = Readonly<Record<string, unknown>>;
 
 /** What Slack sends when somebody types in the runbook picker. */
-const picking = (value: string, user = "U0ALICE"): Asked => ({
+const picking = (value: string, user = "U0ALICE"): SuggestionRequest => ({
   type: "block_suggestion",
   user: { id: user },
   action_id: ACTIONS.pickRunbook,
@@ -23,7 +23,7 @@ const picking = (value: string, user = "U0ALICE"): Asked => ({
 });
 
 /** What Slack sends when somebody types in a field of the form; `chosen` is the cluster that is chosen in it. */
-function filling(bot: Bot, blockId: string, value: string, chosen?: string): Asked {
+function filling(bot: Bot, blockId: string, value: string, chosen?: string): SuggestionRequest {
   const place = { channel: "C1", threadTs: undefined };
   const form = startRunModal({ runbook, inputs: {}, clusters: bot.clusters, place, alertGroup: undefined });
   const values =
@@ -45,8 +45,8 @@ function filling(bot: Bot, blockId: string, value: string, chosen?: string): Ask
 }
 
 async function values(bot: Bot, body: unknown): Promise<readonly string[]> {
-  const { options } = await answerSuggestion(bot, body);
-  expect(options.length === 0 ? [] : checkOptionsAnswer({ options })).toEqual([]);
+  const { options } = await handleSuggestion(bot, body);
+  expect(options.length === 0 ? [] : checkOptionsResponse({ options })).toEqual([]);
   return options.map(({ value }) => value ?? "");
 }
 

@@ -1,7 +1,7 @@
 import type { Json } from "../../src/lib/json.ts";
 
-/** What a fake node answers where an action reads an endpoint as data. An action that reads another adds its line here. */
-const ANSWERS: Readonly<Record<string, (question: Json | undefined) => unknown>> = {
+/** A fake node's responses where an action reads an endpoint as data. An action that reads another adds its line here. */
+const RESPONSES: Readonly<Record<string, (question: Json | undefined) => unknown>> = {
   "sys/audit": () => ({
     data: { "file/": { type: "file", options: { file_path: "audit.log" } }, "socket/": { type: "socket" } },
   }),
@@ -74,17 +74,17 @@ const STREAMS: Readonly<Record<string, string>> = {
   "sys/leases/lookup/auth/userpass/login/alice/": JSON.stringify({ data: { keys: ["h1", "h2"] } }),
 };
 
-/** The answer of a fake node to a read; an endpoint that nobody answers for is an error of the test. */
-export function fakeAnswer(path: string, question: Json | undefined): unknown {
-  const answer = ANSWERS[path];
-  if (answer === undefined) throw new Error(`no fake node answers ${path}; give it an answer in fake-answers.ts`);
-  return answer(question);
+/** A fake node's response to a read; an endpoint without one is an error in the test. */
+export function fakeResponse(path: string, question: Json | undefined): unknown {
+  const respond = RESPONSES[path];
+  if (respond === undefined) throw new Error(`no fake node answers ${path}; give it an answer in fake-responses.ts`);
+  return respond(question);
 }
 
-/** The bytes of a fake node's answer to a streamed read, in pieces of seven bytes. */
+/** The bytes of a fake node's response to a streamed read, in chunks of seven bytes. */
 export async function* fakeStream(path: string, own?: string): AsyncGenerator<Uint8Array> {
   const text = own === undefined || own === "usual" ? STREAMS[path] : own;
-  if (text === undefined) throw new Error(`no fake node streams ${path}; give it an answer in fake-answers.ts`);
+  if (text === undefined) throw new Error(`no fake node streams ${path}; give it an answer in fake-responses.ts`);
   const bytes = new TextEncoder().encode(text);
   for (let at = 0; at < bytes.length; at += 7) yield await Promise.resolve(bytes.subarray(at, at + 7));
 }

@@ -1,18 +1,18 @@
 import { expect, it } from "@jest/globals";
 import type { FactReads } from "../../../src/diagnosis/fact.ts";
-import { answers, followAnswers, type Answers } from "../../../src/diagnosis/facts/requests.ts";
+import { answers, updateResponseWindow, type ResponseWindow } from "../../../src/diagnosis/facts/requests.ts";
 
 /** Polls a leader every ten seconds. It sends ten responses between two polls. */
-function answersAfter(polls: number): Answers {
-  let seen: Answers | undefined;
+function windowAfter(polls: number): ResponseWindow {
+  let seen: ResponseWindow | undefined;
   for (let poll = 0; poll <= polls; poll += 1)
-    seen = followAnswers("vault-0", { at: poll * 10_000, all: poll * 10, failed: 0 }, seen);
-  return seen as Answers;
+    seen = updateResponseWindow("vault-0", { at: poll * 10_000, all: poll * 10, failed: 0 }, seen);
+  return seen as ResponseWindow;
 }
 
 it("compares with what was one to two minutes ago", () => {
   const spans = [1, 6, 11, 12, 13, 30]
-    .map((polls) => answersAfter(polls))
+    .map((polls) => windowAfter(polls))
     .map(({ now, from }) => (now.at - from.at) / 1000);
 
   expect(spans).toEqual([10, 60, 110, 60, 70, 60]);
@@ -21,8 +21,8 @@ it("compares with what was one to two minutes ago", () => {
 it("begins anew with another leader, and with one that was restarted", () => {
   const now = { at: 400_000, all: 3, failed: 1 };
 
-  expect(followAnswers("vault-1", { ...now, all: 900 }, answersAfter(30)).from.all).toBe(900);
-  expect(followAnswers("vault-0", now, answersAfter(30)).from).toEqual(now);
+  expect(updateResponseWindow("vault-1", { ...now, all: 900 }, windowAfter(30)).from.all).toBe(900);
+  expect(updateResponseWindow("vault-0", now, windowAfter(30)).from).toEqual(now);
 });
 
 it.each([
@@ -35,7 +35,7 @@ it.each([
     native: async () => [{ name: "core_response_status_code", labels: { type: "5xx" }, value: 500 }],
   } as unknown as FactReads;
 
-  const { now, from } = await answers.read(reads, { at: 0, value: answersAfter(0) });
+  const { now, from } = await answers.read(reads, { at: 0, value: windowAfter(0) });
 
   expect(now.failed - from.failed).toBe(errors);
 });

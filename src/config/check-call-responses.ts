@@ -1,5 +1,5 @@
 import type { DocumentPath } from "../lib/document/positions.ts";
-import { ANSWER, placeholdersIn } from "../lib/placeholders.ts";
+import { RESPONSE_PREFIX, placeholdersIn } from "../lib/placeholders.ts";
 import { RESERVED_NAMES } from "../runbook/expression/types.ts";
 import { compilePattern } from "../runbook/pattern.ts";
 import { isSecretName } from "./secret-name.ts";
@@ -8,7 +8,7 @@ import type { Call, CallOutput, CallProof } from "./sections/calls.ts";
 /** A place within one call, and what is wrong there. */
 export type Mistake = readonly [path: DocumentPath, message: string];
 
-/** Checks what a call keeps of its answer. */
+/** Checks the outputs that a call takes from its response. */
 export function* checkOutputs(call: Call): Generator<Mistake> {
   const given = givenOutput(call);
   for (const [name, output] of Object.entries(call.outputs)) {
@@ -77,7 +77,7 @@ function* checkPick(
 /** Everything below `data.data` is a value of the KV engine. What is delivered is a secret, unless it is an accessor. */
 function isSecretField({ deliver }: Call, field: string): boolean {
   const isDelivered = placeholdersIn(JSON.stringify(deliver?.body ?? {})).some(
-    (name) => `${ANSWER}${field}.`.startsWith(`${name}.`) && !field.endsWith("accessor"),
+    (name) => `${RESPONSE_PREFIX}${field}.`.startsWith(`${name}.`) && !field.endsWith("accessor"),
   );
   return isDelivered || field.startsWith("data.data.") || isSecretName(field.replace(/(?:\.\d+)+$/u, ""));
 }

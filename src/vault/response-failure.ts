@@ -10,7 +10,7 @@ const MAX_MESSAGE_LENGTH = 200;
 /** The end of a longer message is kept too: Go puts the cause last. */
 const CAUSE_LENGTH = 70;
 
-/** The plain-text answer of `sys/metrics` if the server's configuration has no `telemetry` stanza. */
+/** The plain-text response of `sys/metrics` if the server's configuration has no `telemetry` stanza. */
 const NO_TELEMETRY = "prometheus is not enabled";
 
 const LOCKED = "locked by an administrator";
@@ -40,8 +40,8 @@ function readable(text: string): string {
   return `${message.slice(0, MAX_MESSAGE_LENGTH)}…${message.slice(-CAUSE_LENGTH)}`.toWellFormed();
 }
 
-/** Explains a failed answer by its status code and, where a code has several meanings, by Vault's message. */
-export function answerFailure(call: Call, response: VaultResponse): FailureError {
+/** Explains a failed response by its status code and, where a code has several meanings, by Vault's message. */
+export function responseFailure(call: Call, response: VaultResponse): FailureError {
   const { statusCode, headers } = response;
   return callFailure(call, explain(call, response), {
     statusCode,

@@ -1,9 +1,9 @@
 import { enterNamespace, NAMESPACE_ROUTES } from "./namespaces.ts";
-import { ANSWERS, errors, NO_CONTENT, type Route, type RouteContext, type SimulatedAnswer } from "./route.ts";
+import { RESPONSES, errors, NO_CONTENT, type Route, type RouteContext, type SimulatedResponse } from "./route.ts";
 import { AUDIT_ROUTES } from "./routes/audit.ts";
 import { DATABASE_ROUTES } from "./routes/database.ts";
 import { KEY_ROUTES } from "./routes/keys.ts";
-import { helpAnswer, LEASE_ROUTES } from "./routes/leases.ts";
+import { handleHelp, LEASE_ROUTES } from "./routes/leases.ts";
 import { LOAD_ROUTES } from "./routes/load.ts";
 import { MONITOR_ROUTES } from "./routes/monitor.ts";
 import { NODE_ROUTES } from "./routes/node.ts";
@@ -12,7 +12,7 @@ import { QUOTA_ROUTES } from "./routes/quotas.ts";
 import { RAFT_ROUTES } from "./routes/raft.ts";
 import { TOKEN_ROUTES } from "./routes/tokens.ts";
 import { leaderSeenBy } from "./state.ts";
-import { answerWithoutStorage } from "./storage-outage.ts";
+import { handleWithoutStorage } from "./storage-outage.ts";
 
 /** Every path that a simulated node knows. POST counts as PUT; any other path gets Vault's 404. */
 const ROUTES: readonly Route[] = [
@@ -30,36 +30,36 @@ const ROUTES: readonly Route[] = [
   ...TOKEN_ROUTES,
 ];
 
-/** Any valid token may ask for help. */
-const HELP: Route = { method: "GET", path: "*", needs: [], onStandby: "read", answer: helpAnswer };
+/** Any valid token may request help. */
+const HELP: Route = { method: "GET", path: "*", needs: [], onStandby: "read", handle: handleHelp };
 
-export function answerRequest(method: string, requested: string, asked: RouteContext): SimulatedAnswer {
-  const place = answerWithoutStorage(requested, asked) ?? enterNamespace(asked, requested);
+export function handleRequest(method: string, requested: string, incoming: RouteContext): SimulatedResponse {
+  const place = handleWithoutStorage(requested, incoming) ?? enterNamespace(incoming, requested);
   if ("statusCode" in place) return place;
-  return answerFrom(asked.query.has("help") ? [HELP] : ROUTES, method, place.path, { ...asked, ...place });
+  return handleRoute(incoming.query.has("help") ? [HELP] : ROUTES, method, place.path, { ...incoming, ...place });
 }
 
-/** Checks the seal first, then the token, then which node has to answer, and then calls the route. */
-export function answerFrom(
+/** Checks the seal first, then the token, then which node has to respond, and then calls the route. */
+export function handleRoute(
   known: readonly Route[],
   method: string,
   requested: string,
-  asked: RouteContext,
-): SimulatedAnswer {
-  const lists = asked.query.get("list") === "true" && !requested.endsWith("/");
+  incoming: RouteContext,
+): SimulatedResponse {
+  const lists = incoming.query.get("list") === "true" && !requested.endsWith("/");
   const path = lists ? `${requested}/` : requested;
-  const context = { ...asked, path };
+  const context = { ...incoming, path };
   const { state, node } = context;
   const verb = method === "POST" ? "PUT" : method;
   const hasPath = state.settings.storage === "raft" || !path.startsWith("sys/storage/raft/");
   const routes = known.filter((each) => fits(each, path) && isOfServer(each, context));
   const route = hasPath ? routes.find((each) => each.method === verb) : undefined;
   if (route === undefined && routes.some((each) => each.needs === undefined)) return { statusCode: 405 };
-  if (route !== undefined && route.onStandby === undefined) return route.answer(context);
+  if (route !== undefined && route.onStandby === undefined) return route.handle(context);
   const refusal = refuse(path, route, context);
   if (refusal !== undefined) return refusal;
-  if (route === undefined) return path.startsWith("sys/") ? ANSWERS.unsupported : noHandler(path);
-  return state.leader === node.name ? route.answer(context) : answerOnStandby(route, context);
+  if (route === undefined) return path.startsWith("sys/") ? RESPONSES.unsupported : noHandler(path);
+  return state.leader === node.name ? route.handle(context) : handleOnStandby(route, context);
 }
 
 function isOfServer({ product, major, isConfigured }: Route, { state, node }: RouteContext): boolean {
@@ -81,31 +81,32 @@ function refuse(
   path: string,
   route: Route | undefined,
   { node, access, token, namespace = "" }: RouteContext,
-): SimulatedAnswer | undefined {
+): SimulatedResponse | undefined {
   // A sealed node accepts `sys/seal` without a token, because there is nothing left to do.
-  if (node.sealed) return route?.path === "sys/seal" ? NO_CONTENT : ANSWERS.sealed;
+  if (node.sealed) return route?.path === "sys/seal" ? NO_CONTENT : RESPONSES.sealed;
   if (route !== undefined && route.needs === undefined) return undefined;
-  if (access.capabilities(token, path) === undefined) return ANSWERS.badToken;
+  if (access.capabilities(token, path) === undefined) return RESPONSES.badToken;
   const where = /^auth\/token\/\w+-self$/u.test(path) ? access.namespaceOf(token) : namespace;
-  return access.allows(token, where + path, route?.needs ?? ["read"]) ? undefined : ANSWERS.denied;
+  return access.allows(token, where + path, route?.needs ?? ["read"]) ? undefined : RESPONSES.denied;
 }
 
-function answerOnStandby(route: Route, context: RouteContext): SimulatedAnswer {
+function handleOnStandby(route: Route, context: RouteContext): SimulatedResponse {
   const { state, node } = context;
   const vault = state.settings.product === "vault";
   const local =
     route.onStandby === "local" ||
     (!vault && (route.onStandby === "read" || route.onStandby === "redirected-by-vault"));
-  if (local) return route.answer(context);
+  if (local) return route.handle(context);
   const leader = leaderSeenBy(state, node);
-  if (leader === undefined) return route.onStandby === "redirected-by-vault" ? ANSWERS.nobodyActive : ANSWERS.noLeader;
+  if (leader === undefined)
+    return route.onStandby === "redirected-by-vault" ? RESPONSES.nobodyActive : RESPONSES.noLeader;
   // If forwarding fails because the leader is gone, the standby redirects to it.
   if (route.onStandby === "redirected-by-vault" || context.forwardingForbidden || state.leader === undefined) {
     return { statusCode: 307, headers: { location: `${leader.address}/v1/${context.path}` } };
   }
-  return route.answer({ ...context, node: leader });
+  return route.handle({ ...context, node: leader });
 }
 
-function noHandler(path: string): SimulatedAnswer {
+function noHandler(path: string): SimulatedResponse {
   return errors(404, `no handler for route ${JSON.stringify(path)}. route entry not found.`);
 }

@@ -1,10 +1,10 @@
 import { stringify } from "yaml";
 import type { Call, CallOutput, CallProof } from "../config/sections/calls.ts";
 import type { Json } from "../lib/json.ts";
-import { ANSWER, placeholdersIn } from "../lib/placeholders.ts";
-import type { Answer, OwnCalls, Reply, Subject } from "./answer.ts";
+import { RESPONSE_PREFIX, placeholdersIn } from "../lib/placeholders.ts";
+import type { ScriptedResponse, OwnCalls, Reply, Subject } from "./scripted-response.ts";
 
-type Sample = Omit<Answer, "with">;
+type Sample = Omit<ScriptedResponse, "with">;
 
 /** The lines to add to a test, so that all goes well for this call, program or probe. */
 export function sampleLines({ kind, name }: Subject, { calls, exec }: OwnCalls): readonly string[] {
@@ -12,7 +12,7 @@ export function sampleLines({ kind, name }: Subject, { calls, exec }: OwnCalls):
   const verify = exec.find((each) => each.name === name)?.verify;
   const sample: Sample =
     call !== undefined
-      ? sampleAnswer(call)
+      ? sampleResponse(call)
       : kind === "probe"
         ? { probe: name, status: 200 }
         : { exec: name, exit: 0, ...(verify && { proof: { before: notDone(verify), after: { exit: 0 } } }) };
@@ -23,13 +23,15 @@ export function sampleLines({ kind, name }: Subject, { calls, exec }: OwnCalls):
   return ["answers:", ...lines.map((line, index) => `${index === 0 ? "  - " : "    "}${line}`)];
 }
 
-/** A good answer with every field that the call reads. What a `pattern` looks for cannot be guessed. */
-export function sampleAnswer(call: Call): Sample {
+/** A successful response with every field that the call reads. What a `pattern` looks for cannot be guessed. */
+export function sampleResponse(call: Call): Sample {
   const { name, program, http, deliver, proof } = call;
-  const delivered = placeholdersIn(JSON.stringify(deliver?.body ?? {})).filter((each) => each.startsWith(ANSWER));
+  const delivered = placeholdersIn(JSON.stringify(deliver?.body ?? {})).filter((each) =>
+    each.startsWith(RESPONSE_PREFIX),
+  );
   const content = contentOf([
     ...Object.values(call.outputs).map((output) => ({ ...output, value: VALUES[output.type] })),
-    ...delivered.map((field) => ({ json: field.slice(ANSWER.length), value: "example" })),
+    ...delivered.map((field) => ({ json: field.slice(RESPONSE_PREFIX.length), value: "example" })),
   ]);
   const reads = call.danger === "reading" && call.request !== undefined;
   return {
@@ -50,7 +52,7 @@ const VALUES: Readonly<Record<CallOutput["type"], Json>> = {
   list: ["example"],
 };
 
-function sampleProof(proof: CallProof): NonNullable<Answer["proof"]> {
+function sampleProof(proof: CallProof): NonNullable<ScriptedResponse["proof"]> {
   const { program, equals, changes, gone, lacks } = proof;
   const giving = (value: Json): Reply => {
     const content = contentOf([{ ...proof, value }]);

@@ -207,12 +207,12 @@ const ROWS: readonly Row[] = [
 
 describe("/vault", () => {
   it.each(ROWS.map((row) => ({ ...row, name: row.text.slice(0, 60) })))(
-    "answers what slack takes: $name",
+    "replies with a payload that Slack accepts: $name",
     async ({ text, says, user, never = [] }) => {
       const bot = busyBot();
-      const answer = await type(bot, text, user);
-      for (const part of says) expect(answer).toContain(JSON.stringify(part).slice(1, -1));
-      for (const part of never) expect(answer).not.toContain(part);
+      const reply = await type(bot, text, user);
+      for (const part of says) expect(reply).toContain(JSON.stringify(part).slice(1, -1));
+      for (const part of never) expect(reply).not.toContain(part);
     },
   );
 
@@ -263,10 +263,10 @@ describe("/vault status", () => {
         Array.from({ length: 9 }, (__, at) => `vault-${index}-${at}-${"n".repeat(30)}`),
       ),
     );
-    const answer = await type(fakeBot({ clusters }), "status");
+    const reply = await type(fakeBot({ clusters }), "status");
     for (const { name, nodes } of clusters) {
-      expect(answer).toContain(`*${name}* :warning: *Degraded*`);
-      expect(answer).toContain(`*sealed*  \`${nodes[8]?.name ?? ""}\``);
+      expect(reply).toContain(`*${name}* :warning: *Degraded*`);
+      expect(reply).toContain(`*sealed*  \`${nodes[8]?.name ?? ""}\``);
     }
   });
 
@@ -342,16 +342,16 @@ describe("/vault backup", () => {
           },
         ]),
     };
-    const answer = await type({ ...bot, insight }, "backup");
-    expect(answer).toContain("fresh  `prod` `nightly`: 1h old");
-    expect(answer).toContain("12.3 MB; verified, 3 writes at risk");
-    expect(answer).toContain(":warning: the last restore drill failed: &lt;!here&gt;");
-    expect(answer).toContain("`s3`; at most 2d is allowed; ignored: &lt;a.gz&gt;");
-    expect(answer).toContain("`tape`: dated 3d in the future");
-    expect(answer).toContain("cannot list /b: &lt;!here&gt;");
-    expect(answer).toContain("`staging` has no backup location configured");
-    expect(answer).not.toContain("gone");
-    expect(positionOf(answer, "*none*")).toBeLessThan(positionOf(answer, "fresh"));
+    const reply = await type({ ...bot, insight }, "backup");
+    expect(reply).toContain("fresh  `prod` `nightly`: 1h old");
+    expect(reply).toContain("12.3 MB; verified, 3 writes at risk");
+    expect(reply).toContain(":warning: the last restore drill failed: &lt;!here&gt;");
+    expect(reply).toContain("`s3`; at most 2d is allowed; ignored: &lt;a.gz&gt;");
+    expect(reply).toContain("`tape`: dated 3d in the future");
+    expect(reply).toContain("cannot list /b: &lt;!here&gt;");
+    expect(reply).toContain("`staging` has no backup location configured");
+    expect(reply).not.toContain("gone");
+    expect(positionOf(reply, "*none*")).toBeLessThan(positionOf(reply, "fresh"));
   });
 
   it("gives a report no size, and no green light while its job fails", async () => {
@@ -366,10 +366,10 @@ describe("/vault backup", () => {
     } as const;
     const facts = [{ ...job, newest: { at: T0 - 3_600_000 }, report: { trouble: "it failed: <!here>" } }];
     const insight = { ...bot.insight, backups: async () => await Promise.resolve(facts) };
-    const answer = await type({ ...bot, insight }, "backup prod");
-    expect(answer).toContain(":warning: fresh so far  `prod` `job`: 1h old");
-    expect(answer).toContain("only reported, no file was seen; it failed: &lt;!here&gt;");
-    expect(answer).not.toContain("not at their source");
+    const reply = await type({ ...bot, insight }, "backup prod");
+    expect(reply).toContain(":warning: fresh so far  `prod` `job`: 1h old");
+    expect(reply).toContain("only reported, no file was seen; it failed: &lt;!here&gt;");
+    expect(reply).not.toContain("not at their source");
   });
 });
 
@@ -388,23 +388,23 @@ describe("/vault leases", () => {
           why: "cannot read sys/metrics on vault-0: <denied>",
         }),
     };
-    const answer = await type({ ...bot, insight }, "leases");
-    expect(answer).toContain("lease count unknown");
-    expect(answer).toContain("*4 cannot be revoked*");
-    expect(answer).toContain("counted 2m ago");
-    expect(answer).toContain("`database-9/` 91");
-    expect(answer).toContain("&lt;denied&gt;");
+    const reply = await type({ ...bot, insight }, "leases");
+    expect(reply).toContain("lease count unknown");
+    expect(reply).toContain("*4 cannot be revoked*");
+    expect(reply).toContain("counted 2m ago");
+    expect(reply).toContain("`database-9/` 91");
+    expect(reply).toContain("&lt;denied&gt;");
   });
 });
 
 describe("/vault runbook", () => {
-  it("puts those first that answer an alert which fires now, with a button each that opens the form", async () => {
+  it("puts those first that match an alert which fires now, with a button each that opens the form", async () => {
     const bot = busyBot();
     await bot.alerts.put(alertGroup());
-    const answer = await type(bot, "runbook");
-    expect(answer).toContain("Firing: VaultNodeSealed");
-    expect(positionOf(answer, '"stale-backup"')).toBeLessThan(positionOf(answer, '"sealed-node"'));
-    expect(answer).toContain('"value":"stale-backup"');
+    const reply = await type(bot, "runbook");
+    expect(reply).toContain("Firing: VaultNodeSealed");
+    expect(positionOf(reply, '"stale-backup"')).toBeLessThan(positionOf(reply, '"sealed-node"'));
+    expect(reply).toContain('"value":"stale-backup"');
   });
 
   it("lists two hundred runbooks as far as a message holds, and says how to find the rest", async () => {
@@ -414,9 +414,9 @@ describe("/vault runbook", () => {
         alerts: ["VaultA", "VaultB", "VaultC", "VaultD"],
       }),
     );
-    const answer = await type(fakeBot({ catalog: catalogOf(...many) }), "runbook list");
-    expect(answer).toMatch(/_and \d+ more: search below, or see <https:\/\/sealwatch.example\/\|the web UI>_/u);
-    expect(answer).toContain("external_select");
+    const reply = await type(fakeBot({ catalog: catalogOf(...many) }), "runbook list");
+    expect(reply).toMatch(/_and \d+ more: search below, or see <https:\/\/sealwatch.example\/\|the web UI>_/u);
+    expect(reply).toContain("external_select");
   });
 
   it.each([
@@ -489,7 +489,7 @@ describe("/vault run", () => {
     expect(await type(grouped, "run R2", "U0BOB")).not.toContain("sealwatch.gate.approve");
   });
 
-  it("answers without the link when Slack does not give it", async () => {
+  it("replies without the link when Slack does not give it", async () => {
     const bot = busyBot();
     const messages = { ...bot.messages, get: async () => await Promise.reject(new Error("the store is away")) };
     expect(await type({ ...bot, messages }, "run R2", APPROVER)).toContain("Approve: Make the leader step down");

@@ -40,7 +40,7 @@ describe("the stand-in's page", () => {
 
   it("serves no other file", async () => {
     await using slack = await open();
-    for (const path of ["answer-page.ts", "../stand-in.ts", "%2e%2e/stand-in.ts", "index.html"])
+    for (const path of ["handle-page.ts", "../stand-in.ts", "%2e%2e/stand-in.ts", "index.html"])
       expect((await fetch(`${slack.pageUrl}${path}`)).status).toBe(404);
   });
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { answerFailure } from "../../src/vault/answer-failure.ts";
+import { responseFailure } from "../../src/vault/response-failure.ts";
 
 const CALL = {
   method: "GET",
@@ -8,7 +8,7 @@ const CALL = {
   address: "http://a:8200",
 } as const;
 
-describe("answerFailure", () => {
+describe("responseFailure", () => {
   it.each([
     {
       name: "a sealed node",
@@ -144,7 +144,7 @@ describe("answerFailure", () => {
       why: "server error (502); read the server's log",
     },
   ])("explains $name", ({ code, errors, expected, why }) => {
-    const failure = answerFailure(CALL, answer(code, errors));
+    const failure = responseFailure(CALL, errorResponse(code, errors));
     expect(failure).toMatchObject({
       ...expected,
       message: `cannot read sys/storage/raft/configuration on vault-1: ${why}`,
@@ -152,18 +152,18 @@ describe("answerFailure", () => {
   });
 
   it("names sudo where the path wants it", () => {
-    const failure = answerFailure({ ...CALL, method: "PUT", path: "sys/step-down" }, answer(403, []));
+    const failure = responseFailure({ ...CALL, method: "PUT", path: "sys/step-down" }, errorResponse(403, []));
     expect(failure.message).toContain(`add: path "sys/step-down" { capabilities = ["update", "sudo"] }`);
   });
 
   it("does not call a change retryable after a server error", () => {
-    const failure = answerFailure({ ...CALL, method: "POST" }, answer(500, ["internal error"]));
+    const failure = responseFailure({ ...CALL, method: "POST" }, errorResponse(500, ["internal error"]));
     expect(failure.retryable).toBe(false);
     expect(failure.message).toContain("it may have taken effect");
   });
 
   it("calls a change retryable when the node was sealed, because nothing can have happened", () => {
-    expect(answerFailure({ ...CALL, method: "POST" }, answer(503, ["Vault is sealed"])).retryable).toBe(true);
+    expect(responseFailure({ ...CALL, method: "POST" }, errorResponse(503, ["Vault is sealed"])).retryable).toBe(true);
   });
 
   it.each([
@@ -173,15 +173,15 @@ describe("answerFailure", () => {
     { name: "to no address", code: 308, location: "http://[", target: "nowhere" },
   ])("tells a redirect $name from a standby's", ({ code, location, target }) => {
     const headers: Record<string, string> = location === undefined ? {} : { location };
-    expect(answerFailure(CALL, { ...answer(code, undefined), headers })).toMatchObject({
+    expect(responseFailure(CALL, { ...errorResponse(code, undefined), headers })).toMatchObject({
       reason: "refused",
       message: `cannot read sys/storage/raft/configuration on vault-1: redirected to ${target} (${code}); configure the node's own address, not a proxy's: a token follows no redirect`,
     });
   });
 
   it("knows a server without telemetry by a reason of its own, though it says so in plain text", () => {
-    const answered = { statusCode: 400, headers: {}, text: "prometheus is not enabled", body: undefined };
-    expect(answerFailure({ ...CALL, path: "sys/metrics" }, answered)).toMatchObject({
+    const plainResponse = { statusCode: 400, headers: {}, text: "prometheus is not enabled", body: undefined };
+    expect(responseFailure({ ...CALL, path: "sys/metrics" }, plainResponse)).toMatchObject({
       reason: "disabled",
       message:
         'cannot read sys/metrics on vault-1: the server has its metrics switched off: "prometheus is not enabled" (400); add to its configuration: telemetry { prometheus_retention_time = "24h" disable_hostname = true }',
@@ -190,30 +190,35 @@ describe("answerFailure", () => {
 
   it("shows a plain-text message, but not an HTML page", () => {
     const message = (text: string) =>
-      answerFailure(CALL, { statusCode: 502, headers: {}, text, body: undefined }).message;
+      responseFailure(CALL, { statusCode: 502, headers: {}, text, body: undefined }).message;
     expect(message("upstream is\n away")).toContain('server error "upstream is away" (502)');
     expect(message("<html><h1>Bad Gateway</h1></html>")).toContain("server error (502)");
   });
 
-  it("says what to do when an HTTPS server was asked in HTTP", () => {
+  it("says what to do when an HTTPS server was queried in HTTP", () => {
     const text = "Client sent an HTTP request to an HTTPS server.\n";
-    expect(answerFailure(CALL, { statusCode: 400, headers: {}, text, body: undefined }).message).toContain(
+    expect(responseFailure(CALL, { statusCode: 400, headers: {}, text, body: undefined }).message).toContain(
       "the address must begin with https://",
     );
   });
 
   it("shows no control characters: they would speak to the terminal of whoever reads it", () => {
-    expect(answerFailure(CALL, answer(400, ["\u001B[2Jall\u0000is\r\nwell"])).message).toContain('"[2Jall is well"');
+    expect(responseFailure(CALL, errorResponse(400, ["\u001B[2Jall\u0000is\r\nwell"])).message).toContain(
+      '"[2Jall is well"',
+    );
   });
 
   it("shortens and redacts Vault's message", () => {
-    const failure = answerFailure(CALL, answer(400, [`hvs.${"a".repeat(30)} ${"long ".repeat(100)}`]));
+    const failure = responseFailure(CALL, errorResponse(400, [`hvs.${"a".repeat(30)} ${"long ".repeat(100)}`]));
     expect(failure.message).toContain("<redacted Vault token> long");
     expect(failure.message.length).toBeLessThan(400);
   });
 });
 
-function answer(statusCode: number, errors: readonly string[] | undefined): Parameters<typeof answerFailure>[1] {
+function errorResponse(
+  statusCode: number,
+  errors: readonly string[] | undefined,
+): Parameters<typeof responseFailure>[1] {
   const body = errors === undefined ? undefined : { errors };
   return { statusCode, headers: {}, text: JSON.stringify(body) ?? "", body };
 }

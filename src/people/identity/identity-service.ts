@@ -6,7 +6,7 @@ import type { ProxyVariables } from "../../lib/wire/proxy.ts";
 import {
   createServiceClient,
   type RequestFailure,
-  type ServiceAnswer,
+  type ServiceResponse,
   type ServiceClient,
   type ServiceRequest,
 } from "../../lib/wire/service-client.ts";
@@ -15,11 +15,11 @@ import { isProtectedAddress } from "../access/sources.ts";
 /** A service that says who people are. */
 export type IdentityService = StatusHints & Pick<ServiceClient, "send">;
 
-export type AskOptions = {
+export type IdentityRequestOptions = {
   readonly service: IdentityService;
   /** For error messages: `the keys of https://issuer.example`. */
   readonly what: string;
-  /** For the whole answer. */
+  /** For the whole response. */
   readonly timeoutMs: number;
   readonly maxBytes?: number;
   /** An error quotes the server's message. Not for errors that anonymous visitors see. */
@@ -54,39 +54,39 @@ export function openIssuer(oidc: IssuerConnection, env?: ProxyVariables): Identi
 }
 
 /** Over https or loopback, and without redirects. Throws `FailureError`. */
-export async function askService(
+export async function requestService(
   request: Pick<ServiceRequest, "method" | "url" | "headers" | "body">,
-  options: AskOptions,
-): Promise<ServiceAnswer> {
+  options: IdentityRequestOptions,
+): Promise<ServiceResponse> {
   const { service, timeoutMs, maxBytes = MOST_BYTES } = options;
   const { url } = request;
   if (!isProtectedAddress(url)) throw failure(options, "refused", `${url} is neither https nor on loopback; use https`);
-  const answer = await service
+  const response = await service
     .send({ ...request, timeoutMs, maxBytes })
     .catch(({ reason, message }: RequestFailure) => {
       throw failure(options, reason, message);
     });
-  if (answer.statusCode < 300 || answer.statusCode >= 400) return answer;
-  throw failure(options, "refused", explainStatus(answer, service).why);
+  if (response.statusCode < 300 || response.statusCode >= 400) return response;
+  throw failure(options, "refused", explainStatus(response, service).why);
 }
 
 /** A GET. An error's status has the reason `server-error`, because `denied` would blame the person. */
 export async function readJson(
   url: string,
-  options: AskOptions,
+  options: IdentityRequestOptions,
   headers: ServiceRequest["headers"] = {},
 ): Promise<unknown> {
   const request = { method: "GET", url, headers: { accept: "application/json", ...headers } } as const;
-  const answer = await askService(request, options);
-  if (answer.statusCode !== 200) {
-    const shown = options.isQuoted ? answer : { ...answer, text: "" };
+  const response = await requestService(request, options);
+  if (response.statusCode !== 200) {
+    const shown = options.isQuoted ? response : { ...response, text: "" };
     throw failure(options, "server-error", explainStatus(shown, options.service).why);
   }
-  const json = parseJson(answer.text);
+  const json = parseJson(response.text);
   if (json !== undefined) return json;
   throw failure(options, "invalid-answer", `the answer is not JSON; check ${options.service.urlKey}`);
 }
 
-function failure({ what }: AskOptions, reason: FailureReason, why: string): FailureError {
+function failure({ what }: IdentityRequestOptions, reason: FailureReason, why: string): FailureError {
   return new FailureError({ reason, retryable: reason !== "refused", message: `cannot read ${what}: ${why}` });
 }

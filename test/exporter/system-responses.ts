@@ -9,10 +9,10 @@ export function recorded(name: string): Record<string, unknown> {
 }
 
 /**
- * What a healthy cluster answers on the paths of `sys/` and to a look at the own token, of both products: which of them a product has is the
- * contract suite's subject, on real servers.
+ * A healthy cluster's responses on the paths of `sys/` and to a token's self-lookup, of both products: which of them a
+ * product has is the contract suite's subject, on real servers.
  */
-export const SYSTEM_ANSWERS: Readonly<Record<string, unknown>> = {
+export const SYSTEM_RESPONSES: Readonly<Record<string, unknown>> = {
   "sys/ha-status": { data: { nodes: [] } },
   "sys/audit": recorded("openbao-audit"),
   "sys/mounts": { data: { "database/": { accessor: "database_3c4d", type: "database" } } },

@@ -34,7 +34,7 @@ const FILES: ReadonlyMap<string, { readonly file: string; readonly type: string 
  * Serves the browser page: its files, the state as one person sees it, changes as server-sent events, uploaded files,
  * and what people do on it.
  */
-export async function answerPage(
+export async function handlePage(
   people: PeopleContext,
   request: IncomingMessage,
   response: ServerResponse,
@@ -42,8 +42,8 @@ export async function answerPage(
   const url = new URL(request.url ?? "/", "http://stand-in");
   if (!isLocal(request)) return send(response, 403, "text/plain", "the page is for browsers on this machine");
   if (request.method === "POST" && url.pathname === "/page/act") {
-    const asked = Act.parse(JSON.parse((await readBody(request)).toString("utf8")));
-    return send(response, 200, "application/json", JSON.stringify(await perform(people, asked)));
+    const action = Act.parse(JSON.parse((await readBody(request)).toString("utf8")));
+    return send(response, 200, "application/json", JSON.stringify(await perform(people, action)));
   }
   if (request.method !== "GET") return send(response, 405, "text/plain", "GET only");
   if (url.pathname === "/page/state")
@@ -157,31 +157,31 @@ const Act = z.discriminatedUnion("act", [
 ]);
 type Act = z.infer<typeof Act>;
 
-async function perform(people: PeopleContext, asked: Act): Promise<unknown> {
-  const person = actAs(people, asked.as);
-  switch (asked.act) {
+async function perform(people: PeopleContext, action: Act): Promise<unknown> {
+  const person = actAs(people, action.as);
+  switch (action.act) {
     case "slash":
       return await person.slash(
-        asked.command,
-        asked.text,
-        asked.channel === undefined ? {} : { channel: asked.channel },
+        action.command,
+        action.text,
+        action.channel === undefined ? {} : { channel: action.channel },
       );
     case "say":
-      return { ts: await person.say(asked.text, placeOf(asked)) };
+      return { ts: await person.say(action.text, placeOf(action)) };
     case "click":
-      return await person.click(asked.target, asked.actionId, asked.value);
+      return await person.click(action.target, action.actionId, action.value);
     case "select":
-      return await person.select(asked.target, asked.actionId, asked.value);
+      return await person.select(action.target, action.actionId, action.value);
     case "suggest":
-      return { options: await person.suggest(asked.target, asked.actionId, asked.typed) };
+      return { options: await person.suggest(action.target, action.actionId, action.typed) };
     case "submit":
-      return await person.submit(asked.view, asked.values);
+      return await person.submit(action.view, action.values);
     case "close":
-      return (await person.close(asked.view)) ?? { outcome: "closed" };
+      return (await person.close(action.view)) ?? { outcome: "closed" };
     case "home":
       return await person.openHome();
     default:
-      return exhaustive(asked);
+      return exhaustive(action);
   }
 }
 

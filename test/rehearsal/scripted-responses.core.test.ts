@@ -26,9 +26,9 @@ async function played(runbook: string, change: (text: string) => string, ...flag
   return { code, said: `${out}\n${err}` };
 }
 
-const withAnswers = (answers: string) => (text: string) => text.replace(/^answers:\n(?: .*\n)+/mu, answers);
+const withResponses = (responses: string) => (text: string) => text.replace(/^answers:\n(?: .*\n)+/mu, responses);
 
-describe("answers to calls of one's own, programs and probes", () => {
+describe("scripted responses to custom calls, programs and probes", () => {
   it("let the tests of the fixtures pass, although no file of their configuration exists", async () => {
     const { code, out } = await call(["runbook", "test", fixtures]);
     expect(out).toContain("12 test(s), 0 failed");
@@ -50,15 +50,15 @@ describe("answers to calls of one's own, programs and probes", () => {
     expect(code).toBe(0);
   });
 
-  it("are asked for with lines that work when they are pasted", async () => {
-    let answers = "answers:\n  - { call: roles, body: { data: { keys: [shop] } } }\n";
+  it("are suggested with lines that work when they are pasted", async () => {
+    let responses = "answers:\n  - { call: roles, body: { data: { keys: [shop] } } }\n";
     for (const name of ["new-secret-id", "restart", "notify"]) {
-      const { code, said } = await played("hand-out", withAnswers(answers), "--only", "answer well");
+      const { code, said } = await played("hand-out", withResponses(responses), "--only", "answer well");
       expect(said).toMatch(new RegExp(`the test has no answer for (?:the proof of )?${name}`, "u"));
       expect(code).toBe(1);
-      answers += /^ {6}answers:\n(?<lines>(?: {8}.*\n)+)/mu.exec(said)?.groups?.["lines"]?.replaceAll(/^ {6}/gmu, "");
+      responses += /^ {6}answers:\n(?<lines>(?: {8}.*\n)+)/mu.exec(said)?.groups?.["lines"]?.replaceAll(/^ {6}/gmu, "");
     }
-    const { said } = await played("hand-out", withAnswers(answers), "--only", "answer well");
+    const { said } = await played("hand-out", withResponses(responses), "--only", "answer well");
     expect(said).toContain("RunFinished  Every step is done.");
   });
 
@@ -72,7 +72,7 @@ describe("answers to calls of one's own, programs and probes", () => {
     { answer: "{ call: restart, fails: timeout, status: 200 }", message: "with `fails` no answer comes" },
     { answer: "{ call: roles, missing: true }", message: "roles has no precondition about a program or a file" },
   ])("are refused with their line: $answer", async ({ answer, message }) => {
-    const { code, said } = await played("hand-out", withAnswers(`answers:\n  - ${answer}\n`));
+    const { code, said } = await played("hand-out", withResponses(`answers:\n  - ${answer}\n`));
     expect(said).toContain("hand-out.test.yaml:5:");
     expect(said).toContain(message);
     expect(code).toBe(2);
@@ -106,7 +106,7 @@ describe("the manual of tests", () => {
     expect(Object.keys(Change.shape).filter((name) => !named.has(name))).toEqual([]);
   });
 
-  it("names the day on which every run begins, and the product is known although no node answers", async () => {
+  it("names the day on which every run begins, and the product is known although no node responds", async () => {
     const runbook = (await readFile(join(fixtures, "hand-out.yaml"), "utf8")).replace(/^steps:.*/msu, "");
     const saySteps = 'steps: [{ id: tell, say: "${today} ${product} ${program}" }]';
     await writeFile(join(directory, "day.yaml"), `${runbook.replace("hand-out", "day")}${saySteps}\n`);

@@ -1,18 +1,25 @@
 import type { DocumentPath } from "../lib/document/positions.ts";
 import { suggestion } from "../lib/nearest.ts";
 import type { Call } from "../config/sections/calls.ts";
-import { REPLY_KEYS, subjectOf, type Answer, type OwnCalls, type Reply, type Subject } from "./answer.ts";
+import {
+  REPLY_KEYS,
+  subjectOf,
+  type ScriptedResponse,
+  type OwnCalls,
+  type Reply,
+  type Subject,
+} from "./scripted-response.ts";
 import type { Change } from "./change.ts";
 import type { RunbookTestFile } from "./test-file.ts";
 
 export type Problem = { readonly path: DocumentPath; readonly rule: string; readonly message: string };
 
-/** Finds answers that could never be given: to unknown names, to parts that a call lacks, in another wire's words. */
-export function checkAnswers(file: RunbookTestFile, own: OwnCalls): readonly Problem[] {
-  const list = (answers: readonly Answer[] | undefined, at: DocumentPath): readonly Problem[] =>
-    (answers ?? []).flatMap((answer, index) => checkAnswer(answer, [...at, "answers", index], own));
+/** Finds responses that could never be used: for unknown names, for parts that a call lacks, or with another transport's keys. */
+export function checkResponses(file: RunbookTestFile, own: OwnCalls): readonly Problem[] {
+  const list = (responses: readonly ScriptedResponse[] | undefined, at: DocumentPath): readonly Problem[] =>
+    (responses ?? []).flatMap((response, index) => checkResponse(response, [...at, "answers", index], own));
   const changes = (all: readonly Change[] | undefined, at: DocumentPath): readonly Problem[] =>
-    (all ?? []).flatMap(({ answers }, index) => list(answers, [...at, index]));
+    (all ?? []).flatMap(({ answers: responses }, index) => list(responses, [...at, index]));
   return [
     ...list(file.answers, []),
     ...changes(file.cluster.faults, ["cluster", "faults"]),
@@ -26,7 +33,7 @@ export function checkAnswers(file: RunbookTestFile, own: OwnCalls): readonly Pro
 
 type Wire = "request" | "program" | "probe";
 
-/** What can be answered; an absent part does not exist. */
+/** The parts of a call that can have a response; an absent part does not exist. */
 type Parts = {
   readonly inputs: readonly string[];
   readonly call: Wire;
@@ -36,24 +43,24 @@ type Parts = {
   readonly hasFiles: boolean;
 };
 
-function checkAnswer(answer: Answer, at: DocumentPath, own: OwnCalls): readonly Problem[] {
-  const subject = subjectOf(answer);
+function checkResponse(response: ScriptedResponse, at: DocumentPath, own: OwnCalls): readonly Problem[] {
+  const subject = subjectOf(response);
   const { name } = subject;
   const parts = partsOf(subject, own);
   if (parts === undefined) return [unknownName(subject, at, own)];
   const lacks = (part: "proof" | "deliver"): readonly Problem[] =>
-    answer[part] !== undefined && parts[part] === undefined
+    response[part] !== undefined && parts[part] === undefined
       ? [{ path: [...at, part], rule: "answer", message: `${name} has no ${part} to answer; remove this` }]
       : [];
   return [
-    ...Object.keys(answer.with)
+    ...Object.keys(response.with)
       .filter((input) => !parts.inputs.includes(input))
       .map((input) => ({
         path: [...at, "with", input],
         rule: "unknown-input",
         message: `${name} has no input "${input}"${suggestion(input, parts.inputs)}`,
       })),
-    ...(answer.missing === undefined || parts.hasFiles
+    ...(response.missing === undefined || parts.hasFiles
       ? []
       : [
           {
@@ -64,10 +71,10 @@ function checkAnswer(answer: Answer, at: DocumentPath, own: OwnCalls): readonly 
         ]),
     ...lacks("proof"),
     ...lacks("deliver"),
-    ...checkReply(answer, parts.call, at),
-    ...checkReply(answer.proof?.before, parts.proof, [...at, "proof", "before"]),
-    ...checkReply(answer.proof?.after, parts.proof, [...at, "proof", "after"]),
-    ...checkReply(answer.deliver, parts.deliver, [...at, "deliver"]),
+    ...checkReply(response, parts.call, at),
+    ...checkReply(response.proof?.before, parts.proof, [...at, "proof", "before"]),
+    ...checkReply(response.proof?.after, parts.proof, [...at, "proof", "after"]),
+    ...checkReply(response.deliver, parts.deliver, [...at, "deliver"]),
   ];
 }
 

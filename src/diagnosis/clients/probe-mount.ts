@@ -17,10 +17,10 @@ export function isCoreMount({ type = "" }: Pick<Mount, "type">): boolean {
 }
 
 /**
- * Sends a harmless request to a mount's plugin. Returns why the mount fails it, or undefined if it answers or is gone.
+ * Sends a harmless request to a mount's plugin. Returns why the mount fails it, or undefined if it responds or is gone.
  * Throws if the failure is not the mount's.
  */
-export async function askMount(
+export async function probeMount(
   node: Pick<VaultNode, "read">,
   mount: string,
   call: CallOptions,
