@@ -114,7 +114,7 @@ export const parts = {
     ],
     ["@slack/bolt", "zod"],
   ),
-  "slack/draw/chart": edge(["lib/package"], ["@resvg/resvg-js"]),
+  "slack/render/chart": edge(["lib/package"], ["@resvg/resvg-js"]),
   "slack/read-insight": pure(["diagnosis", "exporter"]),
   "slack/metrics": edge(["lib/metrics"], ["prom-client"]),
   web: edge(

@@ -1,7 +1,7 @@
 import { openWebAccess } from "../config/follow-web-config.ts";
 import type { Logger } from "../lib/logger.ts";
 import type { SlackBot } from "../slack/start-bot.ts";
-import { beginParts, beginSchedule, followSnapshots, redrawAlerts } from "./begin-parts.ts";
+import { beginParts, beginSchedule, followSnapshots, rerenderAlerts } from "./begin-parts.ts";
 import type { Core } from "./core.ts";
 import { createLateRuns } from "./late-runs.ts";
 import type { ConfigSettings } from "./load-settings.ts";
@@ -68,7 +68,7 @@ async function start({ settings, env, logger, flags }: AppOptions, cleanup: Clea
     await followConfig(watching);
     beginSchedule(served);
     followSnapshots(served);
-    await redrawAlerts({ alerts: store.store.alerts, slack: bot.slack, logger });
+    await rerenderAlerts({ alerts: store.store.alerts, slack: bot.slack, logger });
     return isGood;
   };
   const served = { ...watching, runs, reload, slackRouter: createSlackRouter() };

@@ -116,7 +116,7 @@ function runbooksPart({ reloadable: { runbooks }, logger, store, bot }: PartCont
     start: async () => {
       await runbooks.reload();
       if (unread() === undefined || runbooks.current().size > 0) logRunbooks(runbooks, logger);
-      await redrawAlerts({ alerts: store.store.alerts, slack: bot.slack, logger });
+      await rerenderAlerts({ alerts: store.store.alerts, slack: bot.slack, logger });
     },
     check: async () => {
       if (unread() === undefined) return;
@@ -125,7 +125,7 @@ function runbooksPart({ reloadable: { runbooks }, logger, store, bot }: PartCont
       if (why !== undefined)
         throw new FailureError({ reason: "refused", retryable: true, message: `cannot read the runbooks: ${why}` });
       logRunbooks(runbooks, logger);
-      await redrawAlerts({ alerts: store.store.alerts, slack: bot.slack, logger });
+      await rerenderAlerts({ alerts: store.store.alerts, slack: bot.slack, logger });
     },
   };
 }
@@ -231,14 +231,14 @@ async function openBot(options: PartContext, slack: Slack, secrets: SlackBotConf
   return await openSlack({ ...options, diagnosis: options.diagnosis.forStatus, slack, secrets, core, metrics });
 }
 
-type RedrawParts = {
+type RerenderDependencies = {
   readonly alerts: Pick<AlertStore, "firing">;
   readonly slack: Pick<SlackBot, "publishAlert"> | undefined;
   readonly logger: Logger;
 };
 
-/** Redraws the cards of firing alerts, because other runbooks may match them after a reload. */
-export async function redrawAlerts({ alerts, slack, logger }: RedrawParts): Promise<void> {
+/** Re-renders the cards of firing alerts, because other runbooks may match them after a reload. */
+export async function rerenderAlerts({ alerts, slack, logger }: RerenderDependencies): Promise<void> {
   if (slack === undefined) return;
   try {
     for (const group of await alerts.firing()) slack.publishAlert(group);

@@ -70,7 +70,7 @@ export async function openSlack(parts: SlackParts): Promise<SlackBot> {
     listAdmins: async () => await people.slackIds({ role: "admin" }),
     breakGlass: () => reloadable.config.current().access.breakGlass.enabled,
     match: (group, runbook) => matchGroup(group, reloadable.runbooks.current(), runbook),
-    drawChart: async (chart) => await (await import("../slack/draw/chart/draw-chart.ts")).drawChart(chart),
+    renderChart: async (chart) => await (await import("../slack/render/chart/render-chart.ts")).renderChart(chart),
     postmortem: async (runId) =>
       await (await import("./read-export.ts")).readExport({ ...core, config, env }, runId, "postmortem"),
     clock: systemClock,

@@ -2,7 +2,7 @@ import type { DrillResult } from "../backup/drill/result.ts";
 import { formatDuration } from "../lib/duration.ts";
 import { formatIsoTime } from "../lib/iso-time.ts";
 import type { Formatted } from "../runbook/formatting.ts";
-import { drawCell, drawText } from "../runs/export/draw-text.ts";
+import { renderCell, renderMarkdown } from "../runs/export/render-markdown.ts";
 
 /** A restore drill in Markdown, for the team's records or an auditor. */
 export function drillReport(result: DrillResult): string {
@@ -24,7 +24,7 @@ export function drillReport(result: DrillResult): string {
   const comparisons = result.comparisons.map(({ subject, verdict, text }) => [subject, verdict, text]);
   const parts = [
     `# Restore drill of ${cluster}: ${passed ? "passed" : "failed"}`,
-    drawText(literally(summary)),
+    renderMarkdown(literally(summary)),
     table(["Fact", "Value"], facts),
     "## Stages",
     table(["Stage", "Result", "Time", "Seen"], stages),
@@ -35,7 +35,7 @@ export function drillReport(result: DrillResult): string {
 }
 
 function table(header: readonly string[], rows: readonly (readonly string[])[]): string {
-  const lines = [header, header.map(() => "---"), ...rows.map((row) => row.map((cell) => drawCell(literally(cell))))];
+  const lines = [header, header.map(() => "---"), ...rows.map((row) => row.map((cell) => renderCell(literally(cell))))];
   return lines.map((cells) => `| ${cells.join(" | ")} |`).join("\n");
 }
 

@@ -6,7 +6,7 @@ import type { Alerting } from "./alerting.ts";
 /** The metrics that the demo's faults move. */
 const SHOWN = /^sealwatch_(?:node_sealed|cluster_active_nodes|raft_margin|leases|kms_healthy|problem)$/u;
 
-/** What the demo's page draws: all of it was read from sealwatch, and none from the faults themselves. */
+/** The state that the demo's page renders: all of it was read from sealwatch, and none from the faults themselves. */
 export async function readPageState({ core }: WholeApp, alerting: Alerting): Promise<object> {
   const samples = alerting.samples();
   const nodes = samples.filter(({ name, value }) => name === "sealwatch_node_state" && value === 1);

@@ -1,7 +1,7 @@
 import { plain } from "../lib/plain-text.ts";
 import { redact } from "../lib/secret.ts";
 
-/** A text as Slack, the terminal, the web pages and the export draw it. It has no secrets or control characters. */
+/** A text as Slack, the terminal, the web pages and the export render it. It has no secrets or control characters. */
 export type Formatted = readonly Part[];
 
 /** A numbered list has a `start`. A `gap` is an empty line. */
@@ -185,10 +185,10 @@ function spansOf(line: string, links: Link[]): Line {
 }
 
 /** The lines of a paragraph or a list, each item behind its marker, for the drawers that write plain lines. */
-export function drawLines(part: Exclude<Part, Block>, draw: (line: Line) => string): readonly string[] {
+export function renderLines(part: Exclude<Part, Block>, render: (line: Line) => string): readonly string[] {
   if (part.kind === "gap") return [""];
-  if (part.kind === "paragraph") return part.lines.map((line) => draw(line));
+  if (part.kind === "paragraph") return part.lines.map((line) => render(line));
   return part.items.flatMap(({ marker, lines }) =>
-    lines.map((line, index) => (index === 0 ? marker : "") + draw(line)),
+    lines.map((line, index) => (index === 0 ? marker : "") + render(line)),
   );
 }

@@ -34,10 +34,10 @@ function ranges(run: AnyRun, step: StepRecord, marks: Chart["marks"]): readonly 
   const made = stepAtPath(run, step.id);
   if (made === undefined || !("check" in made) || made.check !== "prometheus.query-range") return [];
   const { data } = Range.safeParse(run.results[step.id]);
-  const drawn = data?.series.filter(({ points }) => points.length > 0) ?? [];
-  if (data === undefined || drawn.length === 0) return [];
-  const names = seriesNames(drawn.map(({ labels }) => labels));
-  const series = drawn.map(({ points, gaps }, index) => ({
+  const plotted = data?.series.filter(({ points }) => points.length > 0) ?? [];
+  if (data === undefined || plotted.length === 0) return [];
+  const names = seriesNames(plotted.map(({ labels }) => labels));
+  const series = plotted.map(({ points, gaps }, index) => ({
     name: names[index] ?? "",
     points: stepsWithout(gaps, points.length).map(
       (step, nth) => [data.from + step * data.step, points[nth] ?? 0] as const,

@@ -1,6 +1,6 @@
 import type { Gate, OpenRun } from "../runs/engine/run.ts";
 import type { SlackBotOptions, SlackPerson } from "./bot.ts";
-import type { Approvers, BarredAccount } from "./draw/run-context.ts";
+import type { Approvers, BarredAccount } from "./render/run-context.ts";
 
 /** Limit for mentions, and for the accounts looked up for one gate: a user group can have thousands of members. */
 const MOST_MENTIONS = 20;

@@ -87,7 +87,7 @@ export type SlackBotOptions = Services & {
   /** The member ids of people who can grant a role; default: none. */
   readonly listAdmins?: () => Promise<readonly string[]>;
   /** Draws a chart as a PNG; default: no charts. */
-  readonly drawChart?: (chart: Chart) => Promise<Uint8Array>;
+  readonly renderChart?: (chart: Chart) => Promise<Uint8Array>;
   readonly delay?: Delay;
   /** How long the bot may work on a submitted form before it acks; default: 2,000. Slack gives up after 3,000. */
   readonly ackBudgetMs?: number;

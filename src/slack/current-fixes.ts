@@ -2,7 +2,7 @@ import type { ClusterStatusView, ProblemView } from "../diagnosis/status-view.ts
 import { within } from "./timing.ts";
 import { inputsFor } from "../runbook/request/targets.ts";
 import type { Bot } from "./bot.ts";
-import type { Prefill } from "./draw/start-button.ts";
+import type { Prefill } from "./render/start-button.ts";
 
 /** A runbook, aimed at the place of a problem. */
 export type Fix = Required<Pick<Prefill, "id" | "inputs">> & { readonly title: string };

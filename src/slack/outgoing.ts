@@ -1,5 +1,5 @@
 import type { types } from "@slack/bolt";
-import type { Content } from "./draw/content.ts";
+import type { Content } from "./render/content.ts";
 
 /** A channel, and optionally a thread in it. */
 export type Place = { readonly channel: string; readonly threadTs: string | undefined };

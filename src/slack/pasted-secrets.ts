@@ -6,7 +6,7 @@ import type { Actor } from "../people/access/person.ts";
 import type { LoadedRun } from "../runs/runner/ports.ts";
 import { DELETE_YOURSELF, rememberPasted } from "./actions/delete-message.ts";
 import type { Bot } from "./bot.ts";
-import { buttons, context, section, type Content } from "./draw/content.ts";
+import { buttons, context, section, type Content } from "./render/content.ts";
 import { ACTIONS, KEYS } from "./ids.ts";
 import { findPastedSecret, rotation } from "./secrets.ts";
 

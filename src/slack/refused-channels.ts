@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { Timestamp } from "../lib/clock.ts";
 import type { MessageStore, SentMessage } from "../runs/runner/ports.ts";
-import { code, mentions, time } from "./draw/mrkdwn.ts";
+import { code, mentions, time } from "./render/mrkdwn.ts";
 import { KEYS } from "./ids.ts";
 
 /** A refused message is retried within ten minutes, so an older refusal than this affects no waiting message. */

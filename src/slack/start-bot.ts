@@ -152,7 +152,7 @@ export function countRefusals(runs: RunService, observer: SlackObserver): RunSer
 }
 
 export function openPublisher(options: SlackBotOptions, bot: Bot, delay: Delay): Publisher {
-  const { lock, timers, drawChart, listAdmins, memberOf, config } = options;
+  const { lock, timers, renderChart, listAdmins, memberOf, config } = options;
   const { steps = "classic", escalateTo } = config;
   const { remindAfterMs = REMIND_AFTER_MS, escalateAfterMs = ESCALATE_AFTER_MS } = config;
   const homes = createHomeKeeper({ ...bot, ...(listAdmins === undefined ? {} : { listAdmins }) });
@@ -168,7 +168,7 @@ export function openPublisher(options: SlackBotOptions, bot: Bot, delay: Delay):
     approversOf: approversOf(options),
     ...(memberOf === undefined ? {} : { memberOf }),
     keepHome: async (item) => await keepHome(homes, item),
-    ...(drawChart === undefined ? {} : { attachments: createAttachments({ ...bot, drawChart }) }),
+    ...(renderChart === undefined ? {} : { attachments: createAttachments({ ...bot, renderChart }) }),
   });
 }
 

@@ -7,7 +7,7 @@ import type { OpenRun } from "../../src/runs/engine/run.ts";
 import { viewRun } from "../../src/runs/engine/view.ts";
 import { BUTTONS, MODALS } from "../../src/slack/actions/registry.ts";
 import { FormMetadata } from "../../src/slack/actions/form.ts";
-import { choiceButtons } from "../../src/slack/draw/run-buttons.ts";
+import { choiceButtons } from "../../src/slack/render/run-buttons.ts";
 import { ACTIONS, BLOCKS, unnumbered } from "../../src/slack/ids.ts";
 import type { SubmitBody } from "../../src/slack/payloads.ts";
 import { call } from "../cli/captured-io.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { redrawAlerts } from "../../src/app/begin-parts.ts";
+import { rerenderAlerts } from "../../src/app/begin-parts.ts";
 import { syncAlertStatus } from "../../src/app/late-runs.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
 import type { AlertGroup, LoadedRun } from "../../src/runs/runner/ports.ts";
@@ -49,17 +49,21 @@ describe("syncAlertStatus", () => {
   });
 });
 
-describe("redrawAlerts", () => {
-  it("has the cards drawn that offer runbooks: those of alerts that fire", async () => {
-    const drawn: string[] = [];
+describe("rerenderAlerts", () => {
+  it("re-renders the cards that offer runbooks: those of firing alerts", async () => {
+    const rendered: string[] = [];
     const alerts = { firing: async () => await Promise.resolve([group("g1", "firing")]) };
-    await redrawAlerts({ alerts, slack: { publishAlert: ({ key }) => void drawn.push(key) }, logger: silentLogger });
-    expect(drawn).toEqual(["g1"]);
+    await rerenderAlerts({
+      alerts,
+      slack: { publishAlert: ({ key }) => void rendered.push(key) },
+      logger: silentLogger,
+    });
+    expect(rendered).toEqual(["g1"]);
   });
 
   it("lets the reload go on when the store cannot be read", async () => {
     const alerts = { firing: async () => await Promise.reject(new Error("no disk")) };
-    const redrawn = redrawAlerts({ alerts, slack: { publishAlert: () => {} }, logger: silentLogger });
-    await expect(redrawn).resolves.toBeUndefined();
+    const rerendered = rerenderAlerts({ alerts, slack: { publishAlert: () => {} }, logger: silentLogger });
+    await expect(rerendered).resolves.toBeUndefined();
   });
 });

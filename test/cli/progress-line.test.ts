@@ -6,7 +6,7 @@ import { captureIo } from "./captured-io.ts";
 const MIB = 1024 * 1024;
 
 /** Moves 1 MiB at each of these times, and returns what was written to the terminal. */
-function drawn(times: readonly number[], totalBytes?: number): readonly string[] {
+function rendered(times: readonly number[], totalBytes?: number): readonly string[] {
   const lines: string[] = [];
   let now = 0;
   const io = { ...captureIo().io, rewrite: (line: string) => void lines.push(line) };
@@ -18,7 +18,7 @@ function drawn(times: readonly number[], totalBytes?: number): readonly string[]
 
 describe("the progress line", () => {
   it("shows bytes and rate at most four times a second, and is erased at the end", () => {
-    expect(drawn([100, 500, 600, 2000], 4096 * MIB)).toEqual([
+    expect(rendered([100, 500, 600, 2000], 4096 * MIB)).toEqual([
       "reading: 2.0 MiB of 4.0 GiB, 4.0 MiB/s",
       "reading: 4.0 MiB of 4.0 GiB, 2.0 MiB/s",
       "",
@@ -26,7 +26,7 @@ describe("the progress line", () => {
   });
 
   it("does not appear for a short transfer", () => {
-    expect(drawn([10, 20])).toEqual([]);
+    expect(rendered([10, 20])).toEqual([]);
   });
 
   it("writes sizes in the largest unit that fits", () => {

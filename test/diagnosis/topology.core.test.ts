@@ -23,7 +23,7 @@ import { temporaryDirectory } from "../support/temporary-directory.ts";
 const SEEDS = Array.from({ length: 80 }, (_, seed) => seed);
 
 /** A cluster and the state of its nodes, with what follows from them by raft's definition alone. */
-function draw(seed: number) {
+function generateCluster(seed: number) {
   const dice = createDice(seed);
   const storage = dice.pick(["raft", "raft", "raft", "raft", "postgresql", "consul"] as const);
   const voters = dice.between(1, 5);
@@ -53,7 +53,7 @@ function draw(seed: number) {
 }
 
 async function stage(
-  { setting, sealed, stopped }: Pick<ReturnType<typeof draw>, "setting" | "sealed" | "stopped">,
+  { setting, sealed, stopped }: Pick<ReturnType<typeof generateCluster>, "setting" | "sealed" | "stopped">,
   afterMs = 60_000,
 ) {
   let now = Date.UTC(2026, 10, 22);
@@ -79,11 +79,11 @@ async function stage(
   };
 }
 
-it.each(SEEDS.filter((seed) => draw(seed).tolerance >= 0))(
+it.each(SEEDS.filter((seed) => generateCluster(seed).tolerance >= 0))(
   "seed %i: metric, status, checks and gates agree on what a cluster can lose",
   async (seed) => {
-    const { setting, voters, needed, tolerance } = draw(seed);
-    await using world = await stage(draw(seed));
+    const { setting, voters, needed, tolerance } = generateCluster(seed);
+    await using world = await stage(generateCluster(seed));
     const { context, simulated } = world;
     const node = simulated.leader() ?? "";
     const [outcome] = await collect({
@@ -114,11 +114,11 @@ it.each(SEEDS.filter((seed) => draw(seed).tolerance >= 0))(
   },
 );
 
-const LEADERLESS = SEEDS.filter((seed) => draw(seed).tolerance < 0);
+const LEADERLESS = SEEDS.filter((seed) => generateCluster(seed).tolerance < 0);
 
 it.each(LEADERLESS)("seed %i: status and checks agree on what brings a leader back", async (seed) => {
-  const { setting, sealed, stopped, voters, needed, tolerance } = draw(seed);
-  await using world = await stage(draw(seed));
+  const { setting, sealed, stopped, voters, needed, tolerance } = generateCluster(seed);
+  await using world = await stage(generateCluster(seed));
   const nodes = await clusterNodes.read(world.context, {});
   const isDrafted = await survivors.read(world.context, {}).then(Boolean, () => false);
   for (const name of sealed) world.simulated.unseal(name);
@@ -139,7 +139,7 @@ it.each(LEADERLESS)("seed %i: status and checks agree on what brings a leader ba
 
 /** Vault's standbys list no members without a leader, and a rehearsal remembers none: only Enterprise has non-voters there. */
 function rehearsalOf(seed: number) {
-  const { setting, sealed, stopped, unsealingHelps } = draw(seed);
+  const { setting, sealed, stopped, unsealingHelps } = generateCluster(seed);
   const areVotersUnknown = sealed.length + stopped.length === setting.nodes;
   // A lone sealed survivor gets its unseal command together with the lost nodes.
   const isLone = areVotersUnknown && sealed.length === 1 && stopped.length > 0;
@@ -157,7 +157,9 @@ function rehearsalOf(seed: number) {
 it("no-leader never comes to peers.json while unsealing or starting nodes restores the quorum", async () => {
   await using directory = await temporaryDirectory();
   const runbooks = await copyRunbooks(["first-look", "no-leader"], join(directory.path, "runbooks"));
-  const tests = LEADERLESS.filter((seed) => draw(seed).stopped.length < draw(seed).setting.nodes).map(rehearsalOf);
+  const tests = LEADERLESS.filter(
+    (seed) => generateCluster(seed).stopped.length < generateCluster(seed).setting.nodes,
+  ).map(rehearsalOf);
   const file = join(runbooks, "no-leader.test.yaml");
   await writeFile(
     file,

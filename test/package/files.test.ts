@@ -20,7 +20,7 @@ describe("where the program's own files lie", () => {
     const requested = sources.flatMap(({ text }) =>
       [...text.matchAll(/programFile\(["`](?<path>[^"$`]+)/gu)].map(({ groups }) => groups?.["path"] ?? ""),
     );
-    expect(requested).toContain("slack/draw/chart/draw-process.ts");
+    expect(requested).toContain("slack/render/chart/render-process.ts");
     for (const path of requested) await stat(programFile(path));
     await stat(dependencyFile("dejavu-fonts-ttf/ttf/DejaVuSans.ttf"));
   });

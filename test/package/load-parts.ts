@@ -1,6 +1,6 @@
 /*
  * Given to Node on standard input, in the package's folder. Loads every part that the program loads only when it is
- * configured, with its packages, and draws a chart. It connects to nothing.
+ * configured, with its packages, and renders a chart. It connects to nothing.
  */
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
@@ -28,7 +28,7 @@ packages.delete(OPTIONAL);
 for (const name of packages) await import(name);
 
 const chart = { title: "Leases", unit: "", series: [{ name: "prod", points: [[0, 1]] }], marks: [] };
-const png = execFileSync(process.execPath, ["dist/slack/draw/chart/draw-process.js"], {
+const png = execFileSync(process.execPath, ["dist/slack/render/chart/render-process.js"], {
   input: JSON.stringify(chart),
   env: {},
 });

@@ -43,7 +43,7 @@ describe("the package that people install", () => {
       .filter((entry) => entry.isFile() && !entry.name.endsWith(".ts"))
       .map(({ parentPath, name }) => join(parentPath, name).replace(join(packageRoot, "src"), "dist"));
     const started = [
-      "dist/slack/draw/chart/draw-process.js",
+      "dist/slack/render/chart/render-process.js",
       "dist/web/server/bcrypt-thread.js",
       "dist/healthcheck.js",
     ];

@@ -1,13 +1,13 @@
 import { describe, expect, it } from "@jest/globals";
 import fc from "fast-check";
 import { parsers } from "prettier/plugins/markdown";
-import { drawText as drawTerminal } from "../../src/cli/run/draw-text.ts";
+import { renderTerminalText as renderForTerminal } from "../../src/cli/run/render-text.ts";
 import { formatFilled, formatRunText } from "../../src/runbook/format-filled.ts";
 import type { Formatted } from "../../src/runbook/formatting.ts";
 import { Runbook } from "../../src/runbook/schema.ts";
 import { flowOf } from "../../src/runs/engine/flow.ts";
-import { drawCell, drawText as drawMarkdown } from "../../src/runs/export/draw-text.ts";
-import { drawText as drawSlack } from "../../src/slack/draw/runbook-text.ts";
+import { renderCell, renderMarkdown as renderForMarkdown } from "../../src/runs/export/render-markdown.ts";
+import { renderText as renderForSlack } from "../../src/slack/render/runbook-text.ts";
 import { flowSections } from "../../src/web/pages/runbook-flow.ts";
 import { prose } from "../../src/web/pages/text.ts";
 import { runbook } from "../slack/timeline.ts";
@@ -16,13 +16,13 @@ const FENCE = "```";
 const bold = (text: string) => `\u001B[1m${text}\u001B[22m`;
 const cyan = (text: string) => `\u001B[36m${text}\u001B[39m`;
 
-function drawAll(text: Formatted) {
+function renderAll(text: Formatted) {
   return {
-    slack: drawSlack(text),
-    piped: drawTerminal(text, { indent: "", styled: false }).join("\n"),
-    terminal: drawTerminal(text, { indent: "", styled: true }).join("\n"),
+    slack: renderForSlack(text),
+    piped: renderForTerminal(text, { indent: "", styled: false }).join("\n"),
+    terminal: renderForTerminal(text, { indent: "", styled: true }).join("\n"),
     web: prose(text).text,
-    markdown: drawMarkdown(text),
+    markdown: renderForMarkdown(text),
   };
 }
 
@@ -95,23 +95,23 @@ describe("Slack, the terminal, the web page and the export", () => {
       web: "<p>[a](javascript:b) &lt;i&gt; @here</p>",
       markdown: "\\[a\\](javascript:b) &lt;i&gt; `@here`",
     },
-  ])("draw $name", ({ name: _name, text, ...drawn }) => {
-    expect(drawAll(said([text]))).toEqual({ slack: text, piped: text, ...drawn });
+  ])("render $name", ({ name: _name, text, ...rendered }) => {
+    expect(renderAll(said([text]))).toEqual({ slack: text, piped: text, ...rendered });
   });
 
   it("leave a block at the margin of the terminal, so that it can be copied", () => {
     const text = said([`Write:\n${FENCE}\n\${v}\n${FENCE}`], "a:\n  b: 1");
-    const lines = drawTerminal(text, { indent: "    ", styled: false });
+    const lines = renderForTerminal(text, { indent: "    ", styled: false });
     expect(lines).toEqual(["    Write:", `    ${FENCE}`, "a:", "  b: 1", `    ${FENCE}`]);
   });
 
   it("keep a block inside its cell of the export's table", () => {
-    expect(drawCell(said([`Run:\n${FENCE}\na | b\n  c\n${FENCE}`]))).toBe("Run:<br><pre>`a \\| b`<br>`  c`</pre>");
+    expect(renderCell(said([`Run:\n${FENCE}\na | b\n  c\n${FENCE}`]))).toBe("Run:<br><pre>`a \\| b`<br>`  c`</pre>");
   });
 
   it("show no secret, even if an invisible character splits it", () => {
-    const drawn = JSON.stringify(drawAll(said(["`${v}` https://a.example/${v}"], `hvs.\u200B${"a".repeat(24)}`)));
-    expect(drawn).not.toContain("aaaa");
+    const rendered = JSON.stringify(renderAll(said(["`${v}` https://a.example/${v}"], `hvs.\u200B${"a".repeat(24)}`)));
+    expect(rendered).not.toContain("aaaa");
   });
 });
 
@@ -141,7 +141,7 @@ describe("a text of several sentences", () => {
       shown: `A human: Write:\n${FENCE}\nx\n${FENCE}\n$ curl https://d.example`,
     },
   ])("$name", ({ text, shown }) => {
-    expect(drawSlack(formatFilled(text, sentences))).toBe(shown);
+    expect(renderForSlack(formatFilled(text, sentences))).toBe(shown);
   });
 
   it("may have the same sentence twice", () => {
@@ -155,12 +155,12 @@ describe("the author's address", () => {
   const stored = "See\nhttps://a.example/n";
   const check = { check: "vault.health" };
 
-  function drawn(step: object, shown: string, path = "own"): string {
+  function rendered(step: object, shown: string, path = "own"): string {
     const steps = [
       { id: "own", ...step },
       { id: "other", say: "Hello." },
     ];
-    return drawSlack(formatRunText({ runbook: Runbook.parse({ ...runbook, steps }), included: {} }, shown, path));
+    return renderForSlack(formatRunText({ runbook: Runbook.parse({ ...runbook, steps }), included: {} }, shown, path));
   }
 
   it.each([
@@ -176,16 +176,16 @@ describe("the author's address", () => {
     { name: "progress of a watch", step: { manual: "Do.", watch: { ...check, until: "true", progress: text } } },
     { name: "none", step: { causes: { Disk: ["Fine."] }, none: text } },
   ])("is a link in $name", ({ step }) => {
-    expect(drawn(step, stored)).toBe("See\n<https://a.example/n>");
+    expect(rendered(step, stored)).toBe("See\n<https://a.example/n>");
   });
 
   it("is a link in a row of causes, which is one line and may be bold", () => {
     const step = { causes: { Disk: text }, none: "None." };
-    expect(drawn(step, "- *Disk: See https://a.example/n*")).toBe("- *Disk: See <https://a.example/n>*");
+    expect(rendered(step, "- *Disk: See https://a.example/n*")).toBe("- *Disk: See <https://a.example/n>*");
   });
 
   it("is no link where a value of another step quotes it", () => {
-    expect(drawn({ say: text }, stored, "other")).toBe(stored);
+    expect(rendered({ say: text }, stored, "other")).toBe(stored);
   });
 
   it("is the only link in a runbook's preview, whatever input the page was opened with", () => {
@@ -230,7 +230,7 @@ describe("a hostile value", () => {
 
   it("adds no link, block or mention in Slack", () => {
     const holds = (text: Formatted) => {
-      const { slack } = drawAll(text);
+      const { slack } = renderAll(text);
       expect(slack.match(/<[^<>]*>|[<>]/gu)?.map((link) => link.slice(1))).toEqual([isAuthors, isAuthors]);
       expect(slack.split(FENCE)).toHaveLength(3);
     };
@@ -239,7 +239,7 @@ describe("a hostile value", () => {
 
   it("adds no link, block or tag on the web page", () => {
     const holds = (text: Formatted) => {
-      const { web } = drawAll(text);
+      const { web } = renderAll(text);
       expect([...web.matchAll(/<a href="([^"]*)"/gu)].map(([, address]) => address)).toEqual([isAuthors, isAuthors]);
       expect(web.split("<pre>")).toHaveLength(2);
       const own = /<\/?(?:p|ul|ol|li|pre|code|b|br|a)(?: start="\d+"| href="[^"<>]*" rel="noreferrer"| \/)?>/gu;
@@ -250,7 +250,7 @@ describe("a hostile value", () => {
 
   it("sends no control character to the terminal", () => {
     const holds = (text: Formatted) => {
-      const { piped, terminal } = drawAll(text);
+      const { piped, terminal } = renderAll(text);
       expect(piped).not.toMatch(/(?!\n)\p{Cc}/u);
       expect(terminal.replaceAll(/\p{Cc}\[(?:1|22|36|39)m/gu, "")).not.toMatch(/(?!\n)\p{Cc}/u);
     };
@@ -260,7 +260,7 @@ describe("a hostile value", () => {
   it("adds no link, block, mention, heading or cell in the export", async () => {
     const own = "root paragraph list listItem text strong inlineCode code link html table tableRow tableCell";
     const holds = async (text: Formatted) => {
-      const nodes = await nodesOf(`${drawMarkdown(text)}\n\n| a | b |\n| - | - |\n| ${drawCell(text)} | end |`);
+      const nodes = await nodesOf(`${renderForMarkdown(text)}\n\n| a | b |\n| - | - |\n| ${renderCell(text)} | end |`);
       const all = (wanted: string) => nodes.filter(({ type }) => type === wanted);
       expect(nodes.filter(({ type }) => !own.split(" ").includes(type))).toEqual([]);
       expect(all("link").map(({ url }) => url)).toEqual([isAuthors, isAuthors, isAuthors, isAuthors]);

@@ -8,7 +8,7 @@ import { chromium } from "playwright-core";
 import { packageRoot } from "../../src/lib/package/files.ts";
 import { BOARDS } from "../dashboards/grafana.ts";
 import { watchCluster } from "../dashboards/watched-cluster.ts";
-import { drawDashboard, WIDTH } from "./draw-dashboard.ts";
+import { renderDashboard, WIDTH } from "./render-dashboard.ts";
 import { QUIET } from "./quiet-chromium.ts";
 
 await using resources = new AsyncDisposableStack();
@@ -36,7 +36,7 @@ const browser = resources.use(await chromium.launch({ executablePath: "/usr/bin/
 const page = await browser.newPage({ viewport: { width: WIDTH, height: 400 } });
 for (const board of BOARDS) {
   const path = join("docs", "images", `${board.uid?.replace("sealwatch", "dashboard")}.png`);
-  await page.setContent(await drawDashboard(board, view));
+  await page.setContent(await renderDashboard(board, view));
   await page.screenshot({ path: join(packageRoot, path), fullPage: true });
   process.stdout.write(`${path}\n`);
 }

@@ -185,7 +185,7 @@ async function submit(
     async () =>
       world.slack
         .views(PEOPLE[person])
-        .find(({ view: drawn, id }) => id !== "" && JSON.stringify(drawn).includes(`"${block}"`)),
+        .find(({ view: rendered, id }) => id !== "" && JSON.stringify(rendered).includes(`"${block}"`)),
     { timeoutMs: PATIENCE_MS },
   );
   const hands = world.slack.as(PEOPLE[person]);

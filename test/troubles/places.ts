@@ -5,7 +5,7 @@ import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
 import { textsOf } from "../../src/rehearsal/evaluate.ts";
 import { isWithdrawn } from "../../src/runs/engine/guard.ts";
 import type { LoadedRun } from "../../src/runs/runner/ports.ts";
-import { line } from "../../src/slack/draw/mrkdwn.ts";
+import { line } from "../../src/slack/render/mrkdwn.ts";
 import { seeRun } from "../runbooks/drills/carry-out.ts";
 import type { PrometheusAlert, RunningPrometheus } from "../support/prometheus.ts";
 import { PROBLEM_ALERTS } from "../support/rules.ts";

@@ -230,7 +230,7 @@ export function shownRuns(...runs: readonly LoadedRun[]): WebOptions["runs"] {
   };
 }
 
-/** Draws a run's page for a visitor who is not signed in. */
+/** Renders a run's page for a visitor who is not signed in. */
 export function pageOfRun(run: LoadedRun, now: number): Page {
   const nothing = { actor: undefined, signInUrl: undefined, slackUrl: undefined, onCall: [], nodes: [], vitals: [] };
   return runPage(run, { ...nothing, breakGlass: false, now });

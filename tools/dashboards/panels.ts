@@ -101,7 +101,7 @@ type TimelineContent = Omit<Content, "colors" | "unit" | "valueLabels"> & {
 /** The value of a timeline's row while no state holds. */
 export const UNKNOWN = -1;
 
-/** States over time. Grafana draws a state until the next one, also across a gap, so gaps are filled with `unknown`. */
+/** States over time. Grafana shows a state until the next one, also across a gap, so gaps are filled with `unknown`. */
 export function timeline({ label, states, rows, ...content }: TimelineContent): Panel {
   const options: Json<Timeline.Options> = {
     showValue: "auto",

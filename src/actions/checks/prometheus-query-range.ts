@@ -14,7 +14,7 @@ const Window = z.string().refine((text) => {
   return milliseconds >= MIN_STEP_MS && milliseconds <= LONGEST_MS;
 }, "a time from 1s to 31d, like 30m");
 
-/** Queries a window up to now as 40 points, and draws them as one line of text. */
+/** Queries a window up to now as 40 points, and renders them as one line of text. */
 export const prometheusQueryRange = defineCheck({
   name: "prometheus.query-range",
   summary: "Ask Prometheus for a value's recent history",
@@ -69,13 +69,13 @@ export const prometheusQueryRange = defineCheck({
   policy: [],
   read: async (context, { query, window, unit }) => {
     const range = rangeUntil(context.clock.now(), parseDuration(window) ?? MIN_STEP_MS);
-    const drawn = await readSeries(context, query, range);
-    const shown = drawn.slice(0, MAX_SERIES);
+    const rendered = await readSeries(context, query, range);
+    const shown = rendered.slice(0, MAX_SERIES);
     const [one = NOTHING] = shown;
-    const values = drawn.flatMap((each) => each.numbers);
+    const values = rendered.flatMap((each) => each.numbers);
     return {
-      found: drawn.length > 0,
-      count: drawn.length,
+      found: rendered.length > 0,
+      count: rendered.length,
       first: one.first,
       last: one.last,
       ...extremes(values),
@@ -89,7 +89,7 @@ export const prometheusQueryRange = defineCheck({
   },
 });
 
-type Drawn = SeriesPoints & {
+type RenderedSeries = SeriesPoints & {
   readonly labels: string;
   readonly numbers: readonly number[];
   readonly chart: string;
@@ -102,14 +102,14 @@ type Drawn = SeriesPoints & {
 
 const NOTHING = { first: 0, last: 0, chart: "" };
 
-async function readSeries({ services, signal }: ActionContext, query: string, range: Range): Promise<Drawn[]> {
+async function readSeries({ services, signal }: ActionContext, query: string, range: Range): Promise<RenderedSeries[]> {
   const prometheus = requiredService(services.prometheus, {
     task: "ask Prometheus",
     lack: "none is configured",
     advice: "set prometheus.url",
   });
   const series = await prometheus.queryRange(query, { ...range, signal });
-  return series.flatMap((each) => draw(each, range));
+  return series.flatMap((each) => renderSeries(each, range));
 }
 
 type Range = { readonly from: number; readonly to: number; readonly stepMs: number };
@@ -124,7 +124,7 @@ function rangeUntil(to: number, windowMs: number): Range {
   return { from: to - steps * stepMs, to, stepMs };
 }
 
-function draw({ labels, points }: Series, range: Range): Drawn[] {
+function renderSeries({ labels, points }: Series, range: Range): RenderedSeries[] {
   const numbers = points.map(([, value]) => value).filter((value) => Number.isFinite(value));
   const [first] = numbers;
   if (first === undefined) return [];
@@ -223,7 +223,7 @@ const BARS = ["▁", "▂", "▃", "▄", "▅", "▆", "▇", "█"] as const;
 const GAP = "·";
 
 /**
- * Draws values as one line of at most `width` characters. If there are more values, neighbours share a character and
+ * Renders values as one line of at most `width` characters. If there are more values, neighbours share a character and
  * the highest is shown, so that no peak is lost. Non-finite values are gaps. A constant series is a line in the middle,
  * or at the bottom if it is zero.
  */

@@ -24,8 +24,8 @@ const MOST_UNSEAL_FAILURES = 2;
 const MOST_QUOTED = 400;
 
 /**
- * Draws conclusions from the log, and keeps none of it: it names leases and storage keys. Only what the server says of
- * its configuration and its seal is quoted, without `secrets`.
+ * Analyses the log, and keeps none of it: it names leases and storage keys. Only what the server says of its
+ * configuration and its seal is quoted, without `secrets`.
  */
 export function createServerLog(secrets: readonly Secret[], names: SettingNames, logger: Logger): ServerLog {
   const brokenMounts = new Set<string>();

@@ -14,8 +14,8 @@ import { isRemark, passedChecks, toneOf, type AnyRun, type Tone } from "../../ru
 import { helpOf, motionOf } from "../../runs/screen/request.ts";
 import { bannersOf, type Surroundings } from "../../runs/screen/screen.ts";
 import { firstFinding } from "../../runs/screen/situation.ts";
-import { drawLine, drawText } from "./draw-text.ts";
-import { printedLines, standing, type Draw, type RunLine } from "./render-standing.ts";
+import { renderLine, renderTerminalText } from "./render-text.ts";
+import { printedLines, standing, type RenderText, type RunLine } from "./render-standing.ts";
 
 const MARKS: Readonly<Record<Tone, string>> = {
   good: "✔",
@@ -44,8 +44,9 @@ export function renderRun(
   styled = false,
   { details = false, blocker }: RenderOptions = {},
 ): readonly RenderedLine[] {
-  const draw: Draw = (text, step, indent = "") => drawText(formatRunText(run, text, step), { indent, styled });
-  const noteLines = (note: Note) => drawText(formatForeign(noteText(note)), { indent: "    ", styled });
+  const render: RenderText = (text, step, indent = "") =>
+    renderTerminalText(formatRunText(run, text, step), { indent, styled });
+  const noteLines = (note: Note) => renderTerminalText(formatForeign(noteText(note)), { indent: "    ", styled });
   const steps = run.steps.filter((step) => step.attempts > 0);
   const shown = unprintedSteps(run.steps, printed).filter(
     (step) => details || step.by !== undefined || isRemark(run, step),
@@ -66,12 +67,12 @@ export function renderRun(
       .map(({ line }) => line);
   return [
     ...heading(run, blocker),
-    ...shown.flatMap((step) => [...notesBefore(step), renderStep(run, step, draw, { styled, details })]),
+    ...shown.flatMap((step) => [...notesBefore(step), renderStep(run, step, render, { styled, details })]),
     ...phaseLines(run),
-    ...run.gates.flatMap((record) => renderGate(record, run, draw)),
+    ...run.gates.flatMap((record) => renderGate(record, run, render)),
     ...notesBefore(),
     ...run.evidence.map((evidence, index) => ({ key: `evidence:${index}`, lines: [evidenceText(evidence)] })),
-    ...standing(run, draw).map((line): RenderedLine => ({ ...line, isState: true })),
+    ...standing(run, render).map((line): RenderedLine => ({ ...line, isState: true })),
     ...(details && run.status === "open" && run.phase.name !== "checking" ? helpLines(run, styled) : []),
   ];
 }
@@ -121,7 +122,7 @@ function phaseLines(run: AnyRun): readonly RunLine[] {
 
 function helpLines(run: OpenRun, styled: boolean): readonly RunLine[] {
   return helpOf(run).map(({ title, text }) => {
-    const lines = [`  ${title}`, ...drawText(text, { indent: "    ", styled })];
+    const lines = [`  ${title}`, ...renderTerminalText(text, { indent: "    ", styled })];
     return { key: lines.join(""), lines };
   });
 }
@@ -135,7 +136,7 @@ export function motionLines(run: AnyRun, gate: Gate): readonly string[] {
   ].map((text) => `    ${cleanText(text)}`);
 }
 
-function renderGate(record: GateRecord, run: AnyRun, draw: Draw): readonly RunLine[] {
+function renderGate(record: GateRecord, run: AnyRun, render: RenderText): readonly RunLine[] {
   const { gate, outcome, text } = record;
   const view = viewGate(gate);
   const from = gate.groups.length === 0 ? "" : ` of ${gate.groups.join(" or ")}`;
@@ -149,7 +150,7 @@ function renderGate(record: GateRecord, run: AnyRun, draw: Draw): readonly RunLi
       ...motionLines(run, gate),
       `    needs ${gate.approvals} approval(s)${from}${who}:`,
       `      sealwatch approve ${run.id} ${shellWord(gate.id)} --plan ${gate.planHash.slice(0, SHORT_HASH)}`,
-      ...draw(motionOf(run, gate).meanwhile ?? "", gate.step, "    "),
+      ...render(motionOf(run, gate).meanwhile ?? "", gate.step, "    "),
     ],
   };
   const votes = allVotes(record).map((vote) => ({
@@ -183,7 +184,7 @@ function stepKey({ id, attempts, status }: StepRecord): string {
 function renderStep(
   run: AnyRun,
   step: StepRecord,
-  draw: Draw,
+  render: RenderText,
   { styled, details }: Record<"styled" | "details", boolean>,
 ): RunLine {
   const took =
@@ -193,8 +194,8 @@ function renderStep(
   const indent = "  ".repeat(details ? stepDepth(step.id) : 0);
   const place = details ? stepPlace(step.id) : undefined;
   const printed = step.printed === undefined || step.status === "running" ? undefined : viewPrinted(step.printed);
-  const text = [...printedLines(printed, `      ${indent}`), ...draw(step.text ?? "", step.id, `      ${indent}`)];
-  const title = drawLine(formatLine(step.title), styled);
+  const text = [...printedLines(printed, `      ${indent}`), ...render(step.text ?? "", step.id, `      ${indent}`)];
+  const title = renderLine(formatLine(step.title), styled);
   return {
     key: stepKey(step),
     lines: [

@@ -11,28 +11,28 @@ import { nextOf, outcomeOf, screenOf } from "../../runs/screen/screen.ts";
 /** `key` identifies the lines, so that they are printed only once. */
 export type RunLine = { readonly key: string; readonly lines: readonly string[] };
 
-/** Draws what a step said, or else how the run ended, as lines. */
-export type Draw = (text: string, step: string | undefined, indent?: string) => readonly string[];
+/** Renders a step's text, or else the run's outcome, as lines. */
+export type RenderText = (text: string, step: string | undefined, indent?: string) => readonly string[];
 
 /** What the run waits for, or how it ended. */
-export function standing(run: OpenRun | FinishedRun, draw: Draw): readonly RunLine[] {
-  if (run.status === "finished") return [endLine(run, draw)];
+export function standing(run: OpenRun | FinishedRun, render: RenderText): readonly RunLine[] {
+  if (run.status === "finished") return [endLine(run, render)];
   const { phase, cancelling } = run;
   const view = viewRun(run);
   const { stateText } = view;
   if (cancelling !== undefined) return [{ key: `cancelling:${stateText}`, lines: [`  ! ${stateText}`] }];
   switch (phase.name) {
     case "manual":
-      return manualLines(run, phase, draw);
+      return manualLines(run, phase, render);
     case "asking":
       return [
         {
           key: `prompt:${view.prompt}`,
           lines: [
-            ...titleLines(run, draw),
-            ...draw(phase.text, phase.step, "    "),
+            ...titleLines(run, render),
+            ...render(phase.text, phase.step, "    "),
             ...answerOptions(run).flatMap(({ value, label }) =>
-              label.toLowerCase() === value.toLowerCase() ? [] : draw(`${value}: ${label}`, phase.step, "      "),
+              label.toLowerCase() === value.toLowerCase() ? [] : render(`${value}: ${label}`, phase.step, "      "),
             ),
             `    answer with ${expectedAnswer(view)}: ${choiceCommand("answer", view)}`,
           ],
@@ -51,8 +51,8 @@ export function standing(run: OpenRun | FinishedRun, draw: Draw): readonly RunLi
         {
           key,
           lines: [
-            ...titleLines(run, draw),
-            `  ${draw(`! ${stateText}`, phase.step).join("\n")}`,
+            ...titleLines(run, render),
+            `  ${render(`! ${stateText}`, phase.step).join("\n")}`,
             ...wrote,
             ...wayOn(run),
           ],
@@ -62,21 +62,21 @@ export function standing(run: OpenRun | FinishedRun, draw: Draw): readonly RunLi
     case "waiting":
     case "attempted":
     case "probing":
-      return workLines(run, phase, draw);
+      return workLines(run, phase, render);
     default:
       return [];
   }
 }
 
-function workLines(run: OpenRun, phase: Parameters<typeof progressLines>[0], draw: Draw): readonly RunLine[] {
+function workLines(run: OpenRun, phase: Parameters<typeof progressLines>[0], render: RenderText): readonly RunLine[] {
   if (phase.progress === undefined) return [];
-  return [{ key: `working:${phase.step}`, lines: titleLines(run, draw) }, ...progressLines(phase, draw)];
+  return [{ key: `working:${phase.step}`, lines: titleLines(run, render) }, ...progressLines(phase, render)];
 }
 
-function endLine(run: FinishedRun, draw: Draw): RunLine {
+function endLine(run: FinishedRun, render: RenderText): RunLine {
   const { heading: word, text } = outcomeOf(run);
   const heading = shownState(run) === "sealed" ? word : word.toUpperCase();
-  return { key: "finished", lines: [draw(`${heading}: ${text}`, undefined).join("\n"), ...offerLines(run)] };
+  return { key: "finished", lines: [render(`${heading}: ${text}`, undefined).join("\n"), ...offerLines(run)] };
 }
 
 /** A terminal may not know the catalog, so it names only what a step offers; a text names its runbook itself. */
@@ -87,38 +87,38 @@ function offerLines(run: AnyRun): readonly string[] {
   return offers.map(({ id }) => `    next: sealwatch run ${shellWord(id)} ${shellWord(`cluster=${run.cluster}`)}`);
 }
 
-function titleLines(run: OpenRun, draw: Draw): readonly string[] {
-  return draw(`▸ ${nextOf(run).action}`, undefined, "  ");
+function titleLines(run: OpenRun, render: RenderText): readonly string[] {
+  return render(`▸ ${nextOf(run).action}`, undefined, "  ");
 }
 
-function manualLines(run: OpenRun, phase: Manual, draw: Draw): readonly RunLine[] {
+function manualLines(run: OpenRun, phase: Manual, render: RenderText): readonly RunLine[] {
   const { step } = phase;
   const task = taskOf(run, phase);
-  const text = draw(task.text, step, "    ");
+  const text = render(task.text, step, "    ");
   const commands = task.commands.map((command) => `    $ ${command}`);
   const { skip } = exitLabels(run);
   const view = viewRun(run);
   const lines = [
-    ...titleLines(run, draw),
+    ...titleLines(run, render),
     ...(task.textLeads ? [...text, ...commands] : [...commands, ...text]),
     ...(view.choices.includes("confirm-manual")
       ? [`    when it is done: ${choiceCommand("confirm-manual", view)}`]
       : []),
     ...(skip === undefined
       ? []
-      : [`    or: ${choiceCommand("skip", view, skip)}`, ...draw(skipConsequence(run), step, "        ")]),
+      : [`    or: ${choiceCommand("skip", view, skip)}`, ...render(skipConsequence(run), step, "        ")]),
     ...offerLines(run),
   ];
-  return [{ key: `prompt:${view.prompt}`, lines }, ...progressLines(phase, draw)];
+  return [{ key: `prompt:${view.prompt}`, lines }, ...progressLines(phase, render)];
 }
 
 function progressLines(
   { step, progress }: { step: string; progress?: string | undefined },
-  draw: Draw,
+  render: RenderText,
 ): readonly RunLine[] {
   return progress === undefined
     ? []
-    : [{ key: `progress:${step}:${progress}`, lines: draw(`… ${progress}`, step, "    ") }];
+    : [{ key: `progress:${step}:${progress}`, lines: render(`… ${progress}`, step, "    ") }];
 }
 
 /** Prints every choice as a full command, because the reader may be at another terminal than the prompt. */

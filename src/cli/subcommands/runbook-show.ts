@@ -10,7 +10,7 @@ import type { Summaries } from "../../runs/engine/flow-text.ts";
 import { flowOf } from "../../runs/engine/flow.ts";
 import { EXIT, reportFindings, type Io } from "../io.ts";
 import { defaultConfigFile } from "../options.ts";
-import { drawFlow } from "../runbook/draw-flow.ts";
+import { renderFlow } from "../runbook/render-flow.ts";
 import { withCalls, withSettings, type Env } from "../settings.ts";
 
 export type ShowOptions = { readonly config?: string; readonly full: boolean; readonly json: boolean };
@@ -65,6 +65,6 @@ function print(io: Io, entry: CatalogEntry, summaries: Summaries, { full, json }
     io.out(JSON.stringify({ ...header, ...flow }, undefined, 2));
     return;
   }
-  io.out(drawFlow(runbook, flow, { full, styled: io.styled === true }).join("\n"));
+  io.out(renderFlow(runbook, flow, { full, styled: io.styled === true }).join("\n"));
   if (!full) io.err("\nAdd --full to read every text and command.");
 }

@@ -75,7 +75,7 @@ async function withClusters(
 const WATCH_EVERY_MS = 5000;
 const CLEAR_SCREEN = "\u001B[H\u001B[2J";
 
-/** Redraws a terminal after each look. Anything else gets a look only if a node or a problem has changed. */
+/** Refreshes a terminal after each poll. Any other output gets a report only if a node or a problem has changed. */
 async function watch(
   io: Io,
   poll: () => Promise<EvaluatedClusters>,

@@ -23,7 +23,7 @@ function chosenPerson() {
   return (new URLSearchParams(chat.location.search).get("as") ?? "U0ALICE").slice(2).toLowerCase();
 }
 
-function drawPeople() {
+function renderPeople() {
   const chosen = chosenPerson();
   document.cookie = `demo-person=${chosen}; path=/; samesite=strict`;
   const choose = (name) => {
@@ -42,7 +42,7 @@ async function press(id) {
   Object.assign(byId("trouble"), { hidden: response.ok, textContent: await response.text() });
 }
 
-function drawButtons(buttons, next) {
+function renderButtons(buttons, next) {
   return buttons.map(({ id, node, name, isOn }) => {
     const className = next?.node === node && next?.button === name ? "next" : isOn ? "on" : "";
     return element(
@@ -56,7 +56,7 @@ function drawButtons(buttons, next) {
 const changes = new Map();
 
 /** A value stays marked for five seconds after it has changed. */
-function drawMetric({ name, labels, value }) {
+function renderMetric({ name, labels, value }) {
   const shown = Object.entries(labels).filter(([label]) => label === "vault_node" || label === "problem");
   const series = shown.length === 0 ? name : `${name}{${shown.map(([label, text]) => `${label}="${text}"`).join(",")}}`;
   const key = `${labels.vault_cluster} ${series}`;
@@ -70,7 +70,7 @@ function drawMetric({ name, labels, value }) {
   );
 }
 
-function drawCluster(cluster, state, next) {
+function renderCluster(cluster, state, next) {
   const buttons = Map.groupBy(
     state.buttons.filter((button) => button.cluster === cluster),
     ({ node }) => node,
@@ -83,15 +83,15 @@ function drawCluster(cluster, state, next) {
         { className: buttons.has(name) ? "node" : "" },
         element("b", {}, name),
         element("span", { className: `chip ${status}` }, status),
-        element(buttons.has(name) ? "div" : "span", {}, ...drawButtons(buttons.get(name) ?? [], next)),
+        element(buttons.has(name) ? "div" : "span", {}, ...renderButtons(buttons.get(name) ?? [], next)),
       ),
     );
-  const metrics = state.metrics.filter(({ labels }) => labels.vault_cluster === cluster).map(drawMetric);
+  const metrics = state.metrics.filter(({ labels }) => labels.vault_cluster === cluster).map(renderMetric);
   const parts = [
     [
       element("h2", {}, `${cluster} `, element("span", {}, ABOUT[cluster])),
       ...nodes,
-      element("div", {}, ...drawButtons(buttons.get(undefined) ?? [])),
+      element("div", {}, ...renderButtons(buttons.get(undefined) ?? [])),
     ],
     [element("ul", { className: "metrics" }, ...metrics)],
   ];
@@ -101,7 +101,7 @@ function drawCluster(cluster, state, next) {
   parts.forEach((children, index) => fill(section.children[index], ...children));
 }
 
-function draw(state) {
+function render(state) {
   const next = guide(state);
   fill(byId("guide-place"), next.place);
   fill(byId("guide-text"), next.text);
@@ -109,8 +109,8 @@ function draw(state) {
     element("li", {}, element("span", { className: "chip" }, "firing"), `${name}: ${node ?? cluster}`),
   );
   fill(byId("alerts"), ...(alerts.length === 0 ? [element("li", {}, "None fires. Press a fault below.")] : alerts));
-  for (const cluster of Object.keys(ABOUT)) drawCluster(cluster, state, next);
-  drawPeople();
+  for (const cluster of Object.keys(ABOUT)) renderCluster(cluster, state, next);
+  renderPeople();
 }
 
 async function watch() {
@@ -120,7 +120,7 @@ async function watch() {
   );
   if (state === undefined) Object.assign(byId("trouble"), { hidden: false, textContent: "The demo has ended." });
   else {
-    draw(state);
+    render(state);
     setTimeout(() => void watch(), 500);
   }
 }

@@ -29,7 +29,7 @@ export type Line = {
   readonly last: number;
 };
 
-/** A chart that is safe to draw: limited in size, with finite values in order, and plain texts. */
+/** A chart that is safe to render: limited in size, with finite values in order, and plain texts. */
 export type FittedChart = {
   readonly title: string;
   readonly lines: readonly Line[];
@@ -44,17 +44,17 @@ export type FittedChart = {
 /** Drops values that are not finite, series without values, and whatever is over the limits. */
 export function fitChart(chart: TimedChart): FittedChart {
   const series = chart.series.map(sound).filter(({ points }) => points.length > 0);
-  const drawn = series.slice(0, MAX_SERIES);
+  const visible = series.slice(0, MAX_SERIES);
   const scale = scaleOf(
-    drawn.flatMap(({ points }) => points.map(([, value]) => value)),
+    visible.flatMap(({ points }) => points.map(([, value]) => value)),
     plainLine(chart.unit, 20),
   );
   const marks = chart.marks.filter(({ at }) => isTime(at)).slice(0, MAX_MARKS);
-  const { from, to } = givenRange(chart) ?? rangeOf(drawn, marks);
+  const { from, to } = givenRange(chart) ?? rangeOf(visible, marks);
   return {
     title: plainLine(chart.title, 120),
-    lines: drawn.map((each) => lineOf(each, scale, chart.stepMs)),
-    leftOut: series.length - drawn.length,
+    lines: visible.map((each) => lineOf(each, scale, chart.stepMs)),
+    leftOut: series.length - visible.length,
     marks: marks
       .filter(({ at }) => at >= from && at <= to)
       .map(({ at, label }) => ({ at, label: plainLine(label, 40) })),

@@ -27,7 +27,7 @@ function* mistakesIn(pattern: string, isRow: boolean): Generator<string> {
   const found = [...pattern.matchAll(MARKUP)].map(({ groups = {} }) => groups);
   if (isRow && found.some(({ block }) => block !== undefined))
     yield 'a row of "causes" is one line and has no room for a block of code; write `code`, or use a later step';
-  // What is left has none of the blocks, code and links with a text that are drawn.
+  // The remainder has none of the blocks, code and labelled links that are rendered.
   const rest = pattern.replaceAll(MARKUP, (whole) => (whole.startsWith("http") ? whole : " "));
   if (rest.includes("```")) yield "a block of code is never closed; end it with three backticks in the same sentence";
   for (const { groups: { address = "" } = {} } of rest.matchAll(LINK)) yield whyNoLink(address);

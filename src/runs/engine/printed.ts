@@ -1,6 +1,6 @@
 import type { OpenRun, Printed } from "./run.ts";
 
-/** A program's output as people see it. `text` is FOREIGN: draw it as a block in which nothing is markup. */
+/** A program's output as people see it. `text` is UNTRUSTED: render it as a block in which nothing is markup. */
 export type PrintedView = {
   readonly caption: string;
   readonly text: string;

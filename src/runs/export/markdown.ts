@@ -8,7 +8,7 @@ import { showValue } from "../engine/program.ts";
 import type { FinishedRun, OpenRun } from "../engine/run.ts";
 import { shownState, shownStateText } from "../engine/sealed-outcome.ts";
 import { stepDepth } from "../engine/view.ts";
-import { drawCell, drawLine, drawText, fenced } from "./draw-text.ts";
+import { renderCell, renderLine, renderMarkdown, fenced } from "./render-markdown.ts";
 import type { ExportFile } from "./export-file.ts";
 import type { Report, ReportedGate, ReportedStep } from "./format-1/record.ts";
 
@@ -19,9 +19,9 @@ export function exportMarkdown(file: ExportFile, book: OpenRun | FinishedRun): s
   const parts = [
     `# ${line(report.runbook.title)}: ${shownState(book)}`,
     ...marks(report),
-    drawText(formatRunText(book, redact(shownStateText(book)))),
+    renderMarkdown(formatRunText(book, redact(shownStateText(book)))),
     facts(file),
-    `## What it was about\n\n${drawText(formatWritten(report.runbook.meaning))}\n\n${drawText(formatWritten(report.runbook.impact))}`,
+    `## What it was about\n\n${renderMarkdown(formatWritten(report.runbook.meaning))}\n\n${renderMarkdown(formatWritten(report.runbook.impact))}`,
     `## Steps\n\n${table(["", "step", "result", "started", "took", "what was seen"], steps)}`,
     ...programs(report),
     ...(report.gates.length === 0 ? [] : [`## Gates\n\n${report.gates.map(gateText).join("\n\n")}`]),
@@ -169,13 +169,13 @@ export function table(head: readonly string[], rows: readonly (readonly Cell[])[
 }
 
 function cell(text: Cell): string {
-  if (typeof text !== "string") return drawCell(text);
+  if (typeof text !== "string") return renderCell(text);
   const indent = /^ */u.exec(text)?.[0].replaceAll("  ", "&emsp;") ?? "";
-  return indent + drawCell(formatForeign(text));
+  return indent + renderCell(formatForeign(text));
 }
 
 export function line(text: string): string {
-  return drawLine(formatLine(text.replaceAll(/\s+/gu, " ")));
+  return renderLine(formatLine(text.replaceAll(/\s+/gu, " ")));
 }
 
 export function time(at: number): string {

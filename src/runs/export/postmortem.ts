@@ -9,7 +9,7 @@ import { chartsOf } from "../charts.ts";
 import type { RunEvent } from "../engine/events.ts";
 import type { FinishedRun, OpenRun } from "../engine/run.ts";
 import { shownState, shownStateText } from "../engine/sealed-outcome.ts";
-import { drawText, fenced } from "./draw-text.ts";
+import { renderMarkdown, fenced } from "./render-markdown.ts";
 import type { ExportFile } from "./export-file.ts";
 import type { Impact, Window } from "./impact.ts";
 import { line, marks, table, time, timelineRow } from "./markdown.ts";
@@ -43,11 +43,11 @@ export function draftPostmortem(facts: Facts): string {
       : ["**The stored timeline was changed after it was written. Do not rely on it.**"]),
     "## Summary",
     summary(facts),
-    drawText(formatRunText(run, redact(shownStateText(run)))),
+    renderMarkdown(formatRunText(run, redact(shownStateText(run)))),
     "## Impact",
     `From ${time(impact.from)} to ${time(impact.to)} UTC, as Prometheus recorded it:`,
     impactLines(impact),
-    `What the runbook expects of such a trouble: ${drawText(formatWritten(report.runbook.impact))}`,
+    `What the runbook expects of such a trouble: ${renderMarkdown(formatWritten(report.runbook.impact))}`,
     ...chartSection(facts),
     "## Who decided what",
     entries(facts, (_event, { who }) => who !== undefined),
@@ -100,15 +100,15 @@ function impactLines({ withoutLeader: leader, failedRequests: requests }: Impact
 
 function chartSection({ run, impact }: Facts): readonly string[] {
   const ofSteps = run.steps.flatMap(({ id }) => chartsOf(run, id));
-  const drawn = [
+  const renderedCharts = [
     ...impact.charts.flatMap((chart) => textChart(chart, impact)),
     ...ofSteps.flatMap((chart) => textChart(chart)),
   ];
-  if (drawn.length === 0) return [];
+  if (renderedCharts.length === 0) return [];
   return [
     "## Charts",
     "A bar shows the most unusual value of its time, and a gap that nothing is known.",
-    fenced(redact(drawn.join("\n\n"))),
+    fenced(redact(renderedCharts.join("\n\n"))),
   ];
 }
 

@@ -161,8 +161,8 @@ export type OutboxItem = {
 };
 
 /**
- * The subjects that still have to be shown in Slack. It holds no content: messages are drawn from the stored state when
- * they are sent, so the latest state wins. `RunStore.append` and `AlertStore.put` add their subject in the same
+ * The subjects that still have to be shown in Slack. It holds no content: messages are rendered from the stored state
+ * when they are sent, so the latest state wins. `RunStore.append` and `AlertStore.put` add their subject in the same
  * transaction (contract: test/runs/store/outbox.contract.ts).
  */
 export type Outbox = {

@@ -9,7 +9,7 @@ import { annotationsOf, taskAnnotations } from "../engine/stored-annotations.ts"
 
 export type AnyRun = OpenRun | FinishedRun;
 
-/** Only `good` is drawn as a tick. `neutral` has ended, and nothing says whether that is good. */
+/** Only `good` is rendered as a tick. `neutral` has ended, and nothing says whether that is good. */
 export type Tone = "good" | "neutral" | "warning" | "bad" | "skipped" | "planned" | "current" | "pending";
 
 const TONES = {

@@ -1,6 +1,6 @@
 import type { types } from "@slack/bolt";
 import type { Timestamp } from "../../lib/clock.ts";
-import { context, section } from "../draw/content.ts";
+import { context, section } from "../render/content.ts";
 import {
   describeRequirement,
   differenceBlocks,
@@ -8,9 +8,9 @@ import {
   describeRequest,
   planBlocks,
   voteBlocks,
-} from "../draw/gate.ts";
-import { bold, line, time } from "../draw/mrkdwn.ts";
-import { stepTitle } from "../draw/run-status.ts";
+} from "../render/gate.ts";
+import { bold, line, time } from "../render/mrkdwn.ts";
+import { stepTitle } from "../render/run-status.ts";
 import { BLOCKS, readValue, VIEWS } from "../ids.ts";
 import type { Place } from "../outgoing.ts";
 import { inputValue } from "../payloads.ts";

@@ -1,8 +1,8 @@
 import type { types } from "@slack/bolt";
-import { section } from "../draw/content.ts";
-import { describeRequest, planBlocks } from "../draw/gate.ts";
-import { line } from "../draw/mrkdwn.ts";
-import { stepTitle } from "../draw/run-status.ts";
+import { section } from "../render/content.ts";
+import { describeRequest, planBlocks } from "../render/gate.ts";
+import { line } from "../render/mrkdwn.ts";
+import { stepTitle } from "../render/run-status.ts";
 import { BLOCKS, VIEWS } from "../ids.ts";
 import type { Place } from "../outgoing.ts";
 import { inputValue } from "../payloads.ts";

@@ -1,8 +1,8 @@
 import type { types } from "@slack/bolt";
 import { defaultText, readInputText, valueHint } from "../../runbook/input-value.ts";
 import type { Input } from "../../runbook/schema.ts";
-import type { Block } from "../draw/content.ts";
-import { clean } from "../draw/mrkdwn.ts";
+import type { Block } from "../render/content.ts";
+import { clean } from "../render/mrkdwn.ts";
 import { ACTIONS, BLOCKS } from "../ids.ts";
 
 export type Group = { readonly label: string; readonly names: readonly string[] };
@@ -26,7 +26,7 @@ const LONGEST_HINT = 900;
 export const MOST_OPTIONS = 100;
 const LONGEST_OPTION = 75;
 
-/** Draws the field for one input of a runbook. An input with a default is optional. */
+/** Renders the field for one input of a runbook. An input with a default is optional. */
 export function runField(field: RunField): Block {
   const { name, input } = field;
   const hint = [input.description, hintOf(input)]

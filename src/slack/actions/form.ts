@@ -6,9 +6,9 @@ import type { Actor } from "../../people/access/person.ts";
 import type { OpenRun } from "../../runs/engine/run.ts";
 import type { RunRequest } from "../../runs/runner/ports.ts";
 import type { Bot } from "../bot.ts";
-import { section, type Block } from "../draw/content.ts";
-import { line } from "../draw/mrkdwn.ts";
-import { describeRunStatus, stepTitle } from "../draw/run-status.ts";
+import { section, type Block } from "../render/content.ts";
+import { line } from "../render/mrkdwn.ts";
+import { describeRunStatus, stepTitle } from "../render/run-status.ts";
 import { ACTIONS, BLOCKS } from "../ids.ts";
 import type { OpenedView, Place } from "../outgoing.ts";
 import { inputValue, type SubmitBody } from "../payloads.ts";
@@ -18,7 +18,7 @@ import { sortSlackError } from "../web-client.ts";
 type FormToOpen = { readonly triggerId: string; readonly title: string };
 
 /** Returns the form, or the reason (mrkdwn) why there is none. It may be slow. */
-type DrawForm = () => Promise<types.ModalView | string>;
+type RenderForm = () => Promise<types.ModalView | string>;
 
 const TOO_LATE = "Slack did not open the form in time. Nothing happened; press again.";
 const NOT_SHOWN = "The form could not be shown. Nothing happened; press again.";
@@ -26,12 +26,13 @@ const FAILED = "Something failed here; see sealwatch's log. Nothing happened; pr
 
 /**
  * Opens a placeholder at once, because loading the form can outlast Slack's trigger, then replaces it with the result
- * of `draw`. The placeholder shows no data: the person is not identified yet. Returns a message if Slack shows nothing.
+ * of `render`. The placeholder shows no data: the person is not identified yet. Returns a message if Slack shows
+ * nothing.
  */
 export async function openForm(
   bot: Pick<Bot, "outgoing" | "logger" | "whyNoRuns">,
   { triggerId, title }: FormToOpen,
-  draw: DrawForm,
+  render: RenderForm,
 ): Promise<string | undefined> {
   let opened: OpenedView;
   try {
@@ -45,7 +46,7 @@ export async function openForm(
     if (failure.kind === "refused" && failure.error === "exchanged_trigger_id") return undefined;
     return failed(bot, "cannot open a form in slack", error, TOO_LATE);
   }
-  const form = await drawn(bot, draw);
+  const form = await tryRender(bot, render);
   try {
     await bot.outgoing.updateView(opened, typeof form === "string" ? noticeModal(title, [section(form)]) : form);
     return undefined;
@@ -57,9 +58,12 @@ export async function openForm(
   }
 }
 
-async function drawn(bot: Pick<Bot, "logger" | "whyNoRuns">, draw: DrawForm): Promise<types.ModalView | string> {
+async function tryRender(
+  bot: Pick<Bot, "logger" | "whyNoRuns">,
+  render: RenderForm,
+): Promise<types.ModalView | string> {
   try {
-    return await draw();
+    return await render();
   } catch (error) {
     return failed(bot, "cannot draw a form for slack", error, bot.whyNoRuns?.() ?? FAILED);
   }

@@ -5,8 +5,8 @@ import type { Runbook } from "../../runbook/schema.ts";
 import { REOPEN_RUNBOOK } from "../../runs/engine/sealed-outcome.ts";
 import type { AlertGroup } from "../../runs/runner/ports.ts";
 import type { Bot } from "../bot.ts";
-import type { AlertCard } from "../draw/alert-card.ts";
-import { describeBrokenRunbook } from "../draw/broken-runbooks.ts";
+import type { AlertCard } from "../render/alert-card.ts";
+import { describeBrokenRunbook } from "../render/broken-runbooks.ts";
 import { refusalOf, type ButtonHandler, type Click } from "./button.ts";
 import { openForm } from "./form.ts";
 import { readChoices, settledInputs, type Choices, type Inputs } from "./inputs.ts";
@@ -24,7 +24,7 @@ export const openRunbook: ButtonHandler = async (bot, click) => {
   return typeof outcome === "string" ? outcome : undefined;
 };
 
-/** For a runbook that needed more inputs when the card was drawn: opens the form before anything is read. */
+/** For a runbook that needed more inputs when the card was rendered: opens the form before anything is read. */
 export const openRunbookForm: ButtonHandler = async (bot, click) =>
   await openForm(bot, { triggerId: click.triggerId, title: START_TITLE }, async () => {
     const offer = await findOffer(bot, click.value);

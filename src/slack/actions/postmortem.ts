@@ -1,5 +1,5 @@
 import { covers } from "../../people/access/person.ts";
-import { code, line } from "../draw/mrkdwn.ts";
+import { code, line } from "../render/mrkdwn.ts";
 import { readValue } from "../ids.ts";
 import { needsRole, type ButtonHandler } from "./button.ts";
 

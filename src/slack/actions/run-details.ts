@@ -3,13 +3,13 @@ import { covers, type Role } from "../../people/access/person.ts";
 import type { AnyRun } from "../../runs/screen/remarks.ts";
 import { helpOf } from "../../runs/screen/request.ts";
 import type { Bot } from "../bot.ts";
-import { describeCluster } from "../draw/cluster-status.ts";
-import { context, section } from "../draw/content.ts";
-import { describeRequirement, isAwaitingApproval, planBlocks } from "../draw/gate.ts";
-import { bold, code, cut, line, link, time } from "../draw/mrkdwn.ts";
-import { describeRunStatus, pageOf } from "../draw/run-status.ts";
-import { drawText } from "../draw/runbook-text.ts";
-import { traceBlocks } from "../draw/trace.ts";
+import { describeCluster } from "../render/cluster-status.ts";
+import { context, section } from "../render/content.ts";
+import { describeRequirement, isAwaitingApproval, planBlocks } from "../render/gate.ts";
+import { bold, code, cut, line, link, time } from "../render/mrkdwn.ts";
+import { describeRunStatus, pageOf } from "../render/run-status.ts";
+import { renderText } from "../render/runbook-text.ts";
+import { traceBlocks } from "../render/trace.ts";
 import { BLOCKS, readValue, VIEWS } from "../ids.ts";
 import type { ButtonHandler, Click } from "./button.ts";
 import { field, metadataOf, modal, NO_METADATA, noticeModal, openForm } from "./form.ts";
@@ -45,7 +45,7 @@ export const showHelp = aboutRun({ title: "Not working?", role: "viewer", verb: 
   const clusterStatus = await bot.insight.cluster(run.cluster);
   return noticeModal("Not working?", [
     section(describeRunStatus(run)),
-    ...helpOf(run).map(({ title, text }) => section(`*${title}*\n${drawText(text)}`)),
+    ...helpOf(run).map(({ title, text }) => section(`*${title}*\n${renderText(text)}`)),
     ...(clusterStatus === undefined
       ? []
       : [section([describeCluster(clusterStatus), ...clusterStatus.doNot.map((each) => line(each))].join("\n"))]),
@@ -91,7 +91,7 @@ type View = types.ModalView | string;
 /** A button that opens a modal about its run, for people with the role. */
 function aboutRun(
   { title, role, verb }: Opening,
-  draw: (bot: Bot, run: AnyRun, click: Click) => Promise<View> | View,
+  render: (bot: Bot, run: AnyRun, click: Click) => Promise<View> | View,
 ): ButtonHandler {
   return async (bot, click) =>
     await openForm(bot, { triggerId: click.triggerId, title }, async () => {
@@ -101,6 +101,6 @@ function aboutRun(
         return `You need the role ${role} to ${verb}; you have ${actor.role ?? "none"}. \`/vault whoami\` shows who you are here.`;
       }
       const loaded = await bot.runs.get(readValue(click.value).runId);
-      return loaded === undefined ? GONE : await draw(bot, loaded.run, click);
+      return loaded === undefined ? GONE : await render(bot, loaded.run, click);
     });
 }

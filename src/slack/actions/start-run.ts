@@ -8,11 +8,11 @@ import type { LoadedRun, RunResponse, StartRequest } from "../../runs/runner/por
 import type { VaultCluster } from "../../vault/cluster.ts";
 import type { Bot } from "../bot.ts";
 import { currentFixes } from "../current-fixes.ts";
-import { describeMissingRunbook } from "../draw/broken-runbooks.ts";
-import { section } from "../draw/content.ts";
-import { code, escape, link } from "../draw/mrkdwn.ts";
-import { pageOf } from "../draw/run-card.ts";
-import { readPrefill } from "../draw/start-button.ts";
+import { describeMissingRunbook } from "../render/broken-runbooks.ts";
+import { section } from "../render/content.ts";
+import { code, escape, link } from "../render/mrkdwn.ts";
+import { pageOf } from "../render/run-card.ts";
+import { readPrefill } from "../render/start-button.ts";
 import { BLOCKS } from "../ids.ts";
 import { secretRefusal } from "../secrets.ts";
 import { needsRole, type ButtonHandler } from "./button.ts";
@@ -82,7 +82,7 @@ function viewFor(bot: Bot, { role }: Actor, form: StartRunForm): ReturnType<type
   return { ...view, blocks: [...view.blocks, section("With the role viewer you may start a *dry run*.")] };
 }
 
-/** Redraws the form with the nodes of the newly chosen cluster, and keeps what is filled in. */
+/** Re-renders the form with the nodes of the newly chosen cluster, and keeps what is filled in. */
 export const changeCluster: ButtonHandler = async (bot, { form }) => {
   const metadata = form === undefined ? undefined : readMetadata(form.private_metadata);
   const found = metadata === undefined ? undefined : bot.catalog().get(metadata.runbook);

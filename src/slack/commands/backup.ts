@@ -1,8 +1,8 @@
 import type { BackupFacts } from "../../diagnosis/backup-view.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
-import { context, say, type Content } from "../draw/content.ts";
-import { code, line, time } from "../draw/mrkdwn.ts";
+import { context, say, type Content } from "../render/content.ts";
+import { code, line, time } from "../render/mrkdwn.ts";
 import { isTroubled, worstFirst } from "../insight.ts";
 import { clustersNamed, fitLines, webPage, type Subcommand } from "./subcommand.ts";
 const SIGNS: Readonly<Record<BackupFacts["state"], string>> = {
@@ -26,7 +26,7 @@ export const backup: Subcommand = {
     const without = [...wanted].filter((name) => !found.some(({ cluster }) => cluster === name));
     if (found.length === 0)
       return say(`${NONE} ${without.length === 1 ? `for ${code(without[0] ?? "", 80)}` : ""}`.trim());
-    return draw(found, { without, now: clock.now(), page: webPage(externalUrl) });
+    return render(found, { without, now: clock.now(), page: webPage(externalUrl) });
   },
 };
 
@@ -34,7 +34,7 @@ const NONE = "No backup location is configured (`clusters[].backups`), so backup
 
 type Shown = { readonly without: readonly string[]; readonly now: Timestamp; readonly page: string };
 
-function draw(found: readonly BackupFacts[], { without, now, page }: Shown): Content {
+function render(found: readonly BackupFacts[], { without, now, page }: Shown): Content {
   const sorted = worstFirst(found);
   const unwatched = without.map((name) => `:grey_question: ${code(name, 80)} has no backup location configured`);
   const lines = [...sorted.map((each) => backupLine(each, now)), ...unwatched];

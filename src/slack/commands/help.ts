@@ -1,7 +1,7 @@
 import { ROLES, type Actor, type Role } from "../../people/access/person.ts";
 import { needsRole } from "../actions/button.ts";
-import { context, section, type Content } from "../draw/content.ts";
-import { code, escape, line } from "../draw/mrkdwn.ts";
+import { context, section, type Content } from "../render/content.ts";
+import { code, escape, line } from "../render/mrkdwn.ts";
 import type { Subcommand } from "./subcommand.ts";
 
 /** What each role adds to those before it. */

@@ -1,7 +1,7 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
-import { say, type Content } from "../draw/content.ts";
-import { code, line } from "../draw/mrkdwn.ts";
+import { say, type Content } from "../render/content.ts";
+import { code, line } from "../render/mrkdwn.ts";
 import type { LeaseFacts } from "../insight.ts";
 import { clustersNamed, fitLines, webPage, type Subcommand } from "./subcommand.ts";
 
@@ -21,11 +21,11 @@ export const leases: Subcommand = {
     const found = await Promise.all(named.clusters.map(async ({ name }) => await insight.leases(name)));
     const mounts = found.length <= IN_FULL ? MOUNTS.inFull : MOUNTS.short;
     const lines = found.flatMap((facts) => leaseLines(facts, clock.now(), mounts));
-    return draw(lines, webPage(externalUrl));
+    return render(lines, webPage(externalUrl));
   },
 };
 
-function draw(lines: readonly string[], page: string): Content {
+function render(lines: readonly string[], page: string): Content {
   return {
     text: "Leases",
     blocks: fitLines(lines, BUDGET, (left) => `_and ${left} more lines: name a cluster, or see ${page}_`),

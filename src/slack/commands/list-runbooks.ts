@@ -7,12 +7,12 @@ import type { AlertGroup } from "../../runs/runner/ports.ts";
 import type { StartHow } from "../actions/start-form.ts";
 import type { Bot } from "../bot.ts";
 import { currentFixes, type Fix } from "../current-fixes.ts";
-import { alertCardText } from "../draw/alert-card.ts";
-import { brokenRunbooks } from "../draw/broken-runbooks.ts";
-import { problemLine } from "../draw/cluster-status.ts";
-import { context, say, section, type Block, type Content } from "../draw/content.ts";
-import { bold, code, line } from "../draw/mrkdwn.ts";
-import { startRow } from "../draw/start-button.ts";
+import { alertCardText } from "../render/alert-card.ts";
+import { brokenRunbooks } from "../render/broken-runbooks.ts";
+import { problemLine } from "../render/cluster-status.ts";
+import { context, say, section, type Block, type Content } from "../render/content.ts";
+import { bold, code, line } from "../render/mrkdwn.ts";
+import { startRow } from "../render/start-button.ts";
 import { ACTIONS } from "../ids.ts";
 import { names, webPage } from "./subcommand.ts";
 

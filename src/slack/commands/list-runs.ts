@@ -1,8 +1,8 @@
 import type { LoadedRun } from "../../runs/runner/ports.ts";
-import { say, section, type Block, type Content } from "../draw/content.ts";
-import { bold, code, cutMarkup, line, link, time } from "../draw/mrkdwn.ts";
-import { pageOf } from "../draw/run-card.ts";
-import { formatModePrefix, describeRunStatus } from "../draw/run-status.ts";
+import { say, section, type Block, type Content } from "../render/content.ts";
+import { bold, code, cutMarkup, line, link, time } from "../render/mrkdwn.ts";
+import { pageOf } from "../render/run-card.ts";
+import { formatModePrefix, describeRunStatus } from "../render/run-status.ts";
 import { clustersNamed, fitLines, webPage, type Subcommand } from "./subcommand.ts";
 
 const OPEN = 20;
@@ -22,13 +22,13 @@ export const runs: Subcommand = {
     const ended = await service.list({ ...cluster, open: false, limit: ENDED });
     if (open.length + ended.length === 0)
       return say("There are no runs yet. `/vault runbook` lists what can be started.");
-    return draw({ open, ended }, externalUrl);
+    return render({ open, ended }, externalUrl);
   },
 };
 
 type Listed = { readonly open: readonly LoadedRun[]; readonly ended: readonly LoadedRun[] };
 
-function draw({ open, ended }: Listed, externalUrl: string): Content {
+function render({ open, ended }: Listed, externalUrl: string): Content {
   const page = webPage(externalUrl);
   const more = open.length > OPEN ? [`_more are open: ${page}_`] : [];
   const lines = [...open.slice(0, OPEN).map((loaded) => runLine(loaded, externalUrl)), ...more];

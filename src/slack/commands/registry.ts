@@ -4,7 +4,7 @@ import { covers, type Actor } from "../../people/access/person.ts";
 import { needsRole } from "../actions/button.ts";
 import { openStartForm, type FormRequester } from "../actions/start-run.ts";
 import type { Bot } from "../bot.ts";
-import { say, section, type Content } from "../draw/content.ts";
+import { say, section, type Content } from "../render/content.ts";
 import { secretRefusal } from "../secrets.ts";
 import { backup } from "./backup.ts";
 import { helpContent, whoami } from "./help.ts";

@@ -4,15 +4,15 @@ import type { Gate, GateRecord, OpenRun } from "../../runs/engine/run.ts";
 import { viewRun, type RunChoice } from "../../runs/engine/view.ts";
 import { latestRemarks } from "../../runs/screen/remarks.ts";
 import type { Bot } from "../bot.ts";
-import { remarkBlocks } from "../draw/carried-remarks.ts";
-import { buttons, context, say, section, type Block, type Button, type Content } from "../draw/content.ts";
-import { gateMessage } from "../draw/gate.ts";
-import { bold, code, line, link, time } from "../draw/mrkdwn.ts";
-import { requestBlocks } from "../draw/questions.ts";
-import { choiceButtons, detailsButton, reopenButtons } from "../draw/run-buttons.ts";
-import { pageOf } from "../draw/run-card.ts";
-import { NO_APPROVERS } from "../draw/run-context.ts";
-import { formatModePrefix, describeRunStatus, type AnyRun } from "../draw/run-status.ts";
+import { remarkBlocks } from "../render/carried-remarks.ts";
+import { buttons, context, say, section, type Block, type Button, type Content } from "../render/content.ts";
+import { gateMessage } from "../render/gate.ts";
+import { bold, code, line, link, time } from "../render/mrkdwn.ts";
+import { requestBlocks } from "../render/questions.ts";
+import { choiceButtons, detailsButton, reopenButtons } from "../render/run-buttons.ts";
+import { pageOf } from "../render/run-card.ts";
+import { NO_APPROVERS } from "../render/run-context.ts";
+import { formatModePrefix, describeRunStatus, type AnyRun } from "../render/run-status.ts";
 import { couldApprove } from "../home/home-state.ts";
 import { ACTIONS, KEYS, writeValue } from "../ids.ts";
 import { runs } from "./list-runs.ts";
@@ -31,7 +31,7 @@ export const run: Subcommand = {
     const id = typed === undefined ? await onlyOpen(bot) : idOf(typed);
     if (id === undefined) return await runs.handle(bot, { actor, words: [] });
     const loaded = (await bot.runs.get(id)) ?? (await bot.runs.get(id.toLowerCase()));
-    return loaded === undefined ? await unknownRun(bot, id) : await draw(bot, loaded.run, actor);
+    return loaded === undefined ? await unknownRun(bot, id) : await render(bot, loaded.run, actor);
   },
 };
 
@@ -51,7 +51,7 @@ async function unknownRun({ runs: service }: Bot, id: string): Promise<Content> 
   return say(`There is no run ${shown(id)}.${meant(id, known, latest)}`);
 }
 
-async function draw(bot: Bot, found: AnyRun, actor: Actor): Promise<Content> {
+async function render(bot: Bot, found: AnyRun, actor: Actor): Promise<Content> {
   const title = `${bold(`${formatModePrefix(found)}${found.runbook.title}`)} on ${code(found.cluster, 80)}`;
   const page = link(pageOf(found, bot.externalUrl), "Run on the web");
   const gate = await gateBlocks(bot, found, actor);

@@ -7,10 +7,10 @@ import type { Runbook } from "../../runbook/schema.ts";
 import { type StartRunForm, chosenClusters, type StartHow } from "../actions/start-form.ts";
 import { describeStartedRun } from "../actions/start-run.ts";
 import type { Bot } from "../bot.ts";
-import { describeMissingRunbook } from "../draw/broken-runbooks.ts";
-import { section, say, type Content } from "../draw/content.ts";
-import { bold, escape } from "../draw/mrkdwn.ts";
-import { startRow } from "../draw/start-button.ts";
+import { describeMissingRunbook } from "../render/broken-runbooks.ts";
+import { section, say, type Content } from "../render/content.ts";
+import { bold, escape } from "../render/mrkdwn.ts";
+import { startRow } from "../render/start-button.ts";
 import { listAll, listHits, runbookMenu, runbooksOf } from "./list-runbooks.ts";
 import { meant, names, shown, type Subcommand } from "./subcommand.ts";
 

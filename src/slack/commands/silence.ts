@@ -2,9 +2,9 @@ import type { Silence } from "../../alerting/silence.ts";
 import { covers } from "../../people/access/person.ts";
 import { NOT_CONFIGURED, openSilenceForm } from "../actions/silence-form.ts";
 import { readSilences } from "../actions/silence.ts";
-import { buttons, context, say, section, type Content } from "../draw/content.ts";
-import { bytesOf, escape } from "../draw/mrkdwn.ts";
-import { silenceBlocks } from "../draw/silences.ts";
+import { buttons, context, say, section, type Content } from "../render/content.ts";
+import { bytesOf, escape } from "../render/mrkdwn.ts";
+import { silenceBlocks } from "../render/silences.ts";
 import { ACTIONS } from "../ids.ts";
 import { ourSilences } from "../silences/follow.ts";
 import type { Subcommand } from "./subcommand.ts";
@@ -23,11 +23,11 @@ export const silence: Subcommand = {
     if (silencer === undefined) return say(NOT_CONFIGURED);
     const listed = await readSilences({ ...bot, silencer });
     if (typeof listed === "string") return say(`It is not known what is silenced: ${escape(listed)}`);
-    return draw(await ourSilences({ ...bot, silencer }, listed), covers(actor.role, "responder"));
+    return render(await ourSilences({ ...bot, silencer }, listed), covers(actor.role, "responder"));
   },
 };
 
-function draw(silences: readonly Silence[], mayChange: boolean): Content {
+function render(silences: readonly Silence[], mayChange: boolean): Content {
   let bytes = 0;
   const newest = silences
     .toSorted((left, right) => right.startsAt - left.startsAt)

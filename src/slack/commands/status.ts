@@ -3,10 +3,10 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import type { Bot } from "../bot.ts";
 import { fixFor, type Fix } from "../current-fixes.ts";
-import { clusterState, firingLines, isServing, problemLine, upgradeLines } from "../draw/cluster-status.ts";
-import { type Block, context, type Content } from "../draw/content.ts";
-import { bold, code, line } from "../draw/mrkdwn.ts";
-import { startRow } from "../draw/start-button.ts";
+import { clusterState, firingLines, isServing, problemLine, upgradeLines } from "../render/cluster-status.ts";
+import { type Block, context, type Content } from "../render/content.ts";
+import { bold, code, line } from "../render/mrkdwn.ts";
+import { startRow } from "../render/start-button.ts";
 import { refusalLines } from "../refused-channels.ts";
 import { within } from "../timing.ts";
 import { clustersNamed, fitLines, webPage, type Subcommand } from "./subcommand.ts";
@@ -32,7 +32,7 @@ export const status: Subcommand = {
     );
     const inFull = named.clusters.length <= IN_FULL;
     const lines = found.flatMap(({ name, view }) => clusterLines(bot, name, view, inFull));
-    return draw([...(await refusals), ...lines], { oldest: oldestOf(found), now: clock.now(), externalUrl });
+    return render([...(await refusals), ...lines], { oldest: oldestOf(found), now: clock.now(), externalUrl });
   },
 };
 
@@ -67,7 +67,7 @@ function toBlocks(all: readonly (string | Row)[], more: (left: number) => string
   return [...blocks, ...fitLines(plain, budget, more)];
 }
 
-function draw(lines: readonly (string | Row)[], { oldest, now, externalUrl }: RenderOptions): Content {
+function render(lines: readonly (string | Row)[], { oldest, now, externalUrl }: RenderOptions): Content {
   const page = webPage(externalUrl);
   const age =
     oldest === undefined ? "" : now - oldest < 1000 ? "read just now" : `read ${formatDuration(now - oldest)} ago`;

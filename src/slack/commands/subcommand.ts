@@ -5,8 +5,8 @@ import type { VaultCluster } from "../../vault/cluster.ts";
 import type { StartRunForm } from "../actions/start-form.ts";
 import type { FormRequester } from "../actions/start-run.ts";
 import type { Bot } from "../bot.ts";
-import { say, section, type Block, type Content } from "../draw/content.ts";
-import { code, cutMarkup, link } from "../draw/mrkdwn.ts";
+import { say, section, type Block, type Content } from "../render/content.ts";
+import { code, cutMarkup, link } from "../render/mrkdwn.ts";
 
 /** Handles `/vault <name> …`; only the person who typed it sees the reply. */
 export type Subcommand = {

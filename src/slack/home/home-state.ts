@@ -18,7 +18,7 @@ export type WaitingRun = {
   readonly cardLink: string | undefined;
 };
 
-/** The data that all Homes share. What applies to one person is selected when their Home is drawn. */
+/** The data that all Homes share. What applies to one person is selected when their Home is rendered. */
 export type HomeState = {
   /** Newest first. */
   readonly open: readonly ListedRun[];

@@ -3,11 +3,11 @@ import { canonicalJson, type Json } from "../../lib/json.ts";
 import { sha256 } from "../../lib/sha256.ts";
 import type { OutboxItem } from "../../runs/runner/ports.ts";
 import type { Bot } from "../bot.ts";
-import { section, type Block } from "../draw/content.ts";
-import { time } from "../draw/mrkdwn.ts";
+import { section, type Block } from "../render/content.ts";
+import { time } from "../render/mrkdwn.ts";
 import { KEYS } from "../ids.ts";
 import { sortSlackError } from "../web-client.ts";
-import { drawHome, drawWithoutRole, footer } from "./draw-home.ts";
+import { renderHome, renderWithoutRole, footer } from "./render-home.ts";
 import { readHomeState, type HomeState } from "./home-state.ts";
 
 /** A person's Home is published at most this often. */
@@ -41,7 +41,7 @@ export async function keepHome(keeper: HomeKeeper, item: OutboxItem): Promise<nu
   const last = await lastShown(keeper, userId);
   const early = last === undefined ? 0 : Math.min(GAP_MS, last.at + GAP_MS - now);
   if (early > 0) return early;
-  const blocks = await draw(keeper, userId);
+  const blocks = await render(keeper, userId);
   const digest = await sha256(canonicalJson(blocks as unknown as Json));
   if (last === undefined || last.digest !== digest || item.changedAt > last.at) {
     const againMs = await publish(keeper, userId, [...blocks, footer(time(now))]);
@@ -56,10 +56,10 @@ async function lastShown({ messages }: HomeKeeper, userId: string) {
   return sent?.ts === undefined ? undefined : { at: Math.round(Number(sent.ts) * 1000), digest: sent.digest };
 }
 
-async function draw(keeper: HomeKeeper, userId: string): Promise<readonly Block[]> {
+async function render(keeper: HomeKeeper, userId: string): Promise<readonly Block[]> {
   const actor = await keeper.identify(userId);
-  if (actor.role === undefined) return drawWithoutRole(actor, userId, (await keeper.listAdmins?.()) ?? []);
-  return drawHome({ ...keeper, actor, state: await keeper.state(), now: keeper.clock.now() });
+  if (actor.role === undefined) return renderWithoutRole(actor, userId, (await keeper.listAdmins?.()) ?? []);
+  return renderHome({ ...keeper, actor, state: await keeper.state(), now: keeper.clock.now() });
 }
 
 /** Returns how long to wait if Slack's rate limit was hit. A view that Slack refuses is not retried. */

@@ -4,8 +4,8 @@ import { canonicalJson } from "../../lib/json.ts";
 import type { Logger } from "../../lib/logger.ts";
 import { sha256 } from "../../lib/sha256.ts";
 import type { MessageStore } from "../../runs/runner/ports.ts";
-import type { Block, Content, Wanted } from "../draw/content.ts";
-import { clean, code, cut } from "../draw/mrkdwn.ts";
+import type { Block, Content, Wanted } from "../render/content.ts";
+import { clean, code, cut } from "../render/mrkdwn.ts";
 import { KEYS } from "../ids.ts";
 import type { Outgoing, Place } from "../outgoing.ts";
 import { createUploads, type Job, type UploadStatus, type Uploads } from "./uploads.ts";
@@ -32,7 +32,7 @@ export type Attachments = {
 export type AttachmentsOptions = {
   readonly outgoing: Pick<Outgoing, "upload" | "whoAmI">;
   readonly messages: MessageStore;
-  readonly drawChart: (chart: Chart) => Promise<Uint8Array>;
+  readonly renderChart: (chart: Chart) => Promise<Uint8Array>;
   readonly clock: Clock;
   readonly logger: Logger;
 };
@@ -89,12 +89,12 @@ async function imageKey(chart: Chart): Promise<string> {
   return KEYS.file(await sha256(canonicalJson(chart)));
 }
 
-async function imageJob({ outgoing, drawChart }: AttachmentsOptions, chart: Chart, { channel }: Place): Promise<Job> {
+async function imageJob({ outgoing, renderChart }: AttachmentsOptions, chart: Chart, { channel }: Place): Promise<Job> {
   return {
     key: await imageKey(chart),
     channel,
     shared: false,
-    prepare: async () => bounded(await drawChart(chart)),
+    prepare: async () => bounded(await renderChart(chart)),
     send: async (bytes) => await outgoing.upload({ name: "chart.png", title: chart.title, bytes }),
   };
 }

@@ -1,9 +1,9 @@
 import { webApi, type types } from "@slack/bolt";
 import type { Logger } from "../../lib/logger.ts";
-import { section, type Block } from "../draw/content.ts";
-import { partsAt, type Part } from "../draw/limits.ts";
-import { line } from "../draw/mrkdwn.ts";
-import { TONE_SIGNS } from "../draw/run-status.ts";
+import { section, type Block } from "../render/content.ts";
+import { partsAt, type Part } from "../render/limits.ts";
+import { line } from "../render/mrkdwn.ts";
+import { TONE_SIGNS } from "../render/run-status.ts";
 
 type WithBlocks = { readonly blocks: readonly types.AnyBlock[] };
 

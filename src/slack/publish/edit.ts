@@ -1,5 +1,5 @@
 import type { SentMessage } from "../../runs/runner/ports.ts";
-import type { Content, Wanted } from "../draw/content.ts";
+import type { Content, Wanted } from "../render/content.ts";
 import { CLOSED_UNSEEN, closedDigest, digestOf, isInsteadOf, partial } from "./ledger.ts";
 import { isLeftBehind, lookUp, refusalOf, sendFitting, type Sender, type Thread } from "./sender.ts";
 

@@ -3,7 +3,7 @@ import type { Clock, Timestamp } from "../../lib/clock.ts";
 import { canonicalJson, type Json } from "../../lib/json.ts";
 import { sha256 } from "../../lib/sha256.ts";
 import type { MessageStore, SentMessage } from "../../runs/runner/ports.ts";
-import type { Content, Wanted } from "../draw/content.ts";
+import type { Content, Wanted } from "../render/content.ts";
 import type { Place } from "../outgoing.ts";
 
 export type Records = ReadonlyMap<string, SentMessage>;

@@ -11,9 +11,9 @@ import type {
   RunService,
   SentMessage,
 } from "../../runs/runner/ports.ts";
-import { alertMessages, type AlertCard } from "../draw/alert-card.ts";
-import { type Wanted } from "../draw/content.ts";
-import { earlierCard, firingAgain } from "../draw/repeated-alert.ts";
+import { alertMessages, type AlertCard } from "../render/alert-card.ts";
+import { type Wanted } from "../render/content.ts";
+import { earlierCard, firingAgain } from "../render/repeated-alert.ts";
 import { KEYS } from "../ids.ts";
 import type { Insight } from "../insight.ts";
 import type { Rank } from "./lanes.ts";
@@ -51,14 +51,14 @@ export async function planAlert(planner: AlertPlanner, groupKey: string, at?: Ti
   const id = await alertId(groupKey);
   const records = await planner.sender.ledger.records(KEYS.alert(id));
   const silences = planner.silencer && readGroupSilences(await planner.records.get(silencesKey(id)));
-  const drawing = { group, id, records, silences, runs: await readRuns(planner, groupKey) };
+  const input = { group, id, records, silences, runs: await readRuns(planner, groupKey) };
   const card = records.get(KEYS.alertCard(id, group.incidentAt));
   const [notices, reopens] = await Promise.all([readNotices(planner, group), offersReopening(planner, group)]);
-  const current = currentMessages(planner, drawing, { notices, reopens });
+  const current = currentMessages(planner, input, { notices, reopens });
   const severity = severityOf(group);
   const calls = await planMessages(planner.sender, {
     subject: `alert:${groupKey}`,
-    wanted: [...current, ...earlierCards(planner, drawing)],
+    wanted: [...current, ...earlierCards(planner, input)],
     records,
     threadOf: ({ mode }) => threadOf(planner, group, mode === "once" ? card : undefined),
     order: severity,
@@ -83,7 +83,7 @@ async function offersReopening({ insight, match }: AlertPlanner, group: AlertGro
   return firing.length > 0 && intended.every(Boolean) && match(group, REOPEN_RUNBOOK) !== undefined;
 }
 
-type Drawing = {
+type AlertRenderInput = {
   readonly group: AlertGroup;
   readonly id: string;
   readonly records: Records;
@@ -94,13 +94,13 @@ type Drawing = {
 /** The current card also lists open runs of earlier incidents, to show that someone is working on it. */
 function currentMessages(
   { offered, externalUrl }: AlertPlanner,
-  drawing: Drawing,
+  input: AlertRenderInput,
   intent: Pick<AlertCard, "notices" | "reopens">,
 ): readonly Wanted[] {
-  const { group, id, records, silences } = drawing;
+  const { group, id, records, silences } = input;
   // "Resolved" from before the alert came back must not stand beside "Firing".
   const since = group.status === "firing" ? group.startsAt : 0;
-  const runs = drawing.runs.filter(
+  const runs = input.runs.filter(
     (run) => run.status === "open" || (findIncident(group, run.startedAt) === group && run.finishedAt >= since),
   );
   const isKnown = records.has(KEYS.alertCard(id, group.incidentAt));
@@ -113,7 +113,10 @@ function currentMessages(
 }
 
 /** Earlier cards are only edited: one that was never sent, or was deleted, is not posted. */
-function earlierCards({ externalUrl }: AlertPlanner, { group, id, records, runs }: Drawing): readonly Wanted[] {
+function earlierCards(
+  { externalUrl }: AlertPlanner,
+  { group, id, records, runs }: AlertRenderInput,
+): readonly Wanted[] {
   return (group.earlier ?? []).flatMap((incident) => {
     const key = KEYS.alertCard(id, incident.incidentAt);
     const record = records.get(key);
@@ -133,12 +136,12 @@ function threadOf({ channelOf, match }: AlertPlanner, group: AlertGroup, root: S
 }
 
 /** An edit notifies no one, so an alert that fires again under its old card gets a reply, also sent to the channel. */
-function againMessages(drawn: AlertCard, records: Records): readonly Wanted[] {
-  const { group, id } = drawn;
+function againMessages(alertCard: AlertCard, records: Records): readonly Wanted[] {
+  const { group, id } = alertCard;
   const card = records.get(KEYS.alertCard(id, group.incidentAt));
   if (card?.ts === undefined || group.status !== "firing" || !card.digest.startsWith("resolved")) return [];
   const key = KEYS.alertAgain(id, group.startsAt);
-  return [{ ...firingAgain(drawn), key, mode: "once", urgent: true, broadcast: true }];
+  return [{ ...firingAgain(alertCard), key, mode: "once", urgent: true, broadcast: true }];
 }
 
 /** Newest first. A run that cannot be read is left off the card. */

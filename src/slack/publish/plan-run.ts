@@ -5,11 +5,11 @@ import type { Gate, OpenRun } from "../../runs/engine/run.ts";
 import type { LoadedRun, RunService, SentMessage } from "../../runs/runner/ports.ts";
 import { findBlocker } from "../../runs/screen/blocker.ts";
 import { isOutdated } from "../../runs/screen/situation.ts";
-import { carryRemarks, withRemarks } from "../draw/carried-remarks.ts";
-import { closedMessage } from "../draw/closed-request.ts";
-import type { Drawn, Wanted } from "../draw/content.ts";
-import { NO_APPROVERS, type Approvers, type RunContext, type ReminderSettings } from "../draw/run-context.ts";
-import { runMessages } from "../draw/run-messages.ts";
+import { carryRemarks, withRemarks } from "../render/carried-remarks.ts";
+import { closedMessage } from "../render/closed-request.ts";
+import type { RenderedMessages, Wanted } from "../render/content.ts";
+import { NO_APPROVERS, type Approvers, type RunContext, type ReminderSettings } from "../render/run-context.ts";
+import { runMessages } from "../render/run-messages.ts";
 import { KEYS, parseOpenKey } from "../ids.ts";
 import type { Insight } from "../insight.ts";
 import type { Delay } from "../timing.ts";
@@ -25,7 +25,7 @@ export type RunPlanner = {
   readonly sender: Sender;
   readonly runs: Pick<RunService, "get" | "summaries">;
   readonly groups: RunGroups;
-  readonly drawing: RunDrawing;
+  readonly rendering: RunRenderOptions;
   readonly channelOf: (cluster: string | undefined) => string;
   /** Plans the alert's card, under which the run's messages go. */
   readonly planAlert: (group: string, startedAt: number) => Promise<AlertPlan>;
@@ -36,30 +36,30 @@ const OLD_MS = 24 * 60 * 60_000;
 
 /** Plans a run's messages and, if an alert started it, that alert's card. */
 export async function planRun(planner: RunPlanner, runId: string): Promise<Plan> {
-  const { sender, runs, groups, drawing } = planner;
+  const { sender, runs, groups, rendering } = planner;
   const loaded = await runs.get(runId);
   if (loaded === undefined) return UP_TO_DATE;
   const { run } = loaded;
   const records = await sender.ledger.records(KEYS.run(runId));
-  if (records.size === 0 && run.status === "finished" && run.finishedAt < drawing.clock.now() - OLD_MS)
+  if (records.size === 0 && run.status === "finished" && run.finishedAt < rendering.clock.now() - OLD_MS)
     return UP_TO_DATE;
   const { alertGroup } = run.origin;
   if (alertGroup !== undefined) groups.note(runId, alertGroup);
   const alert = alertGroup === undefined ? undefined : await planner.planAlert(alertGroup, run.startedAt);
   // The alert's card, the root of the thread, must be posted first.
   if (alert?.root === "missing") return { calls: alert.calls, againAt: undefined };
-  const drawn = await drawRun({ ...drawing, blocker: await findBlocker(runs, run) }, loaded, records);
+  const rendered = await renderRun({ ...rendering, blocker: await findBlocker(runs, run) }, loaded, records);
   const place = placing(planner, { run, records, root: alert?.root });
   const calls = await planMessages(sender, {
     subject: KEYS.run(runId),
-    wanted: drawn.messages,
+    wanted: rendered.messages,
     records,
     threadOf: place,
     order: 0,
     rankOf: rankOfRunMessage,
   });
-  const closings = closingCalls(planner, loaded, { wanted: drawn.messages, records, place });
-  return { calls: [...(alert?.calls ?? []), ...closings, ...calls], againAt: drawn.againAt };
+  const closings = closingCalls(planner, loaded, { wanted: rendered.messages, records, place });
+  return { calls: [...(alert?.calls ?? []), ...closings, ...calls], againAt: rendered.againAt };
 }
 
 /** Questions to people come first, then the card, then the reports of what happened. */
@@ -123,7 +123,7 @@ function closingCalls(
 }
 
 /** Like `RunContext`, but with the functions that look things up instead of their results. */
-export type RunDrawing = Pick<RunContext, "externalUrl" | "steps" | "memberOf" | "blocker" | "titleOf"> & {
+export type RunRenderOptions = Pick<RunContext, "externalUrl" | "steps" | "memberOf" | "blocker" | "titleOf"> & {
   readonly approversOf: (run: OpenRun, gate: Gate) => Promise<Approvers>;
   /** Whether one person may bypass a gate at this moment; default: no. */
   readonly breakGlass?: () => boolean;
@@ -134,43 +134,47 @@ export type RunDrawing = Pick<RunContext, "externalUrl" | "steps" | "memberOf" |
   readonly logger: Logger;
 };
 
-/** Drawing is synchronous, so the approvers of open gates and the cluster's state are read first. */
-export async function drawRun(drawing: RunDrawing, loaded: LoadedRun, records: Records): Promise<Drawn> {
+/** Rendering is synchronous, so the approvers of open gates and the cluster's state are read first. */
+export async function renderRun(
+  rendering: RunRenderOptions,
+  loaded: LoadedRun,
+  records: Records,
+): Promise<RenderedMessages> {
   const { run } = loaded;
-  const [approvers, facts] = await Promise.all([approversByGate(drawing, run), drawing.facts(run.cluster)]);
+  const [approvers, facts] = await Promise.all([approversByGate(rendering, run), rendering.facts(run.cluster)]);
   const postedAt = (key: string): number | undefined => timeOf(records.get(key)?.ts);
-  const draw = (linkOf: (key: string) => string | undefined): Drawn =>
+  const render = (linkOf: (key: string) => string | undefined): RenderedMessages =>
     runMessages(loaded, {
-      externalUrl: drawing.externalUrl,
-      steps: drawing.steps,
-      now: drawing.clock.now(),
+      externalUrl: rendering.externalUrl,
+      steps: rendering.steps,
+      now: rendering.clock.now(),
       facts,
-      blocker: drawing.blocker,
-      titleOf: drawing.titleOf,
-      ...(drawing.memberOf !== undefined && { memberOf: drawing.memberOf }),
-      breakGlass: drawing.breakGlass?.() ?? false,
+      blocker: rendering.blocker,
+      titleOf: rendering.titleOf,
+      ...(rendering.memberOf !== undefined && { memberOf: rendering.memberOf }),
+      breakGlass: rendering.breakGlass?.() ?? false,
       approversOf: (_run, { id }) => approvers.get(id) ?? NO_APPROVERS,
-      waits: { ...drawing.waits, postedAt, linkOf },
+      waits: { ...rendering.waits, postedAt, linkOf },
     });
-  const drawn = await withLinks(drawing, records, draw);
-  if (run.status !== "open") return drawn;
-  const now = drawing.clock.now();
-  const refreshAt = now + (facts !== undefined && isOutdated(run, facts, now) ? FRESH_MS : REDRAW_MS);
-  return { ...drawn, againAt: Math.min(drawn.againAt ?? refreshAt, refreshAt) };
+  const rendered = await withLinks(rendering, records, render);
+  if (run.status !== "open") return rendered;
+  const now = rendering.clock.now();
+  const refreshAt = now + (facts !== undefined && isOutdated(run, facts, now) ? FRESH_MS : RERENDER_MS);
+  return { ...rendered, againAt: Math.min(rendered.againAt ?? refreshAt, refreshAt) };
 }
 
 /** A cluster changes without any event of the run. Slack is called only if the card then differs. */
-const REDRAW_MS = 10_000;
+const RERENDER_MS = 10_000;
 
-/** Permalinks are rarely needed. So it draws once to learn which are, fetches those, and draws again. */
+/** Permalinks are rarely needed. So it renders once to learn which are, fetches those, and renders again. */
 async function withLinks(
-  { permalink, logger }: RunDrawing,
+  { permalink, logger }: RunRenderOptions,
   records: Records,
-  draw: (linkOf: (key: string) => string | undefined) => Drawn,
-): Promise<Drawn> {
+  render: (linkOf: (key: string) => string | undefined) => RenderedMessages,
+): Promise<RenderedMessages> {
   const wanted = new Set<string>();
-  const drawn = draw((key) => void wanted.add(key));
-  if (wanted.size === 0) return drawn;
+  const rendered = render((key) => void wanted.add(key));
+  if (wanted.size === 0) return rendered;
   const links = new Map<string, string>();
   for (const key of wanted) {
     const { channel = "", ts } = records.get(key) ?? {};
@@ -184,12 +188,12 @@ async function withLinks(
       });
     }
   }
-  return draw((key) => links.get(key));
+  return render((key) => links.get(key));
 }
 
 /** If the approvers cannot be found, the gate is still posted, without mentions. */
 async function approversByGate(
-  { approversOf, logger }: RunDrawing,
+  { approversOf, logger }: RunRenderOptions,
   run: LoadedRun["run"],
 ): Promise<ReadonlyMap<string, Approvers>> {
   const open = run.status === "open" ? run.gates.filter(({ outcome }) => outcome === "open") : [];
@@ -212,7 +216,7 @@ function timeOf(ts: string | undefined): number | undefined {
 
 /** How long to wait for the cluster's state: a gate must not be delayed by a cluster that does not respond. */
 const FACTS_TIMEOUT_MS = 500;
-/** The cluster's state is cached this long, so that drawing twice in a row gives the same card. */
+/** The cluster's state is cached this long, so that rendering twice in a row gives the same card. */
 const FRESH_MS = 3000;
 
 type FactsOptions = {

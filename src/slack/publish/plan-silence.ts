@@ -1,5 +1,5 @@
 import { readNotice } from "../../alerting/records/silences.ts";
-import { noticeContent } from "../draw/silences.ts";
+import { noticeContent } from "../render/silences.ts";
 import { KEYS } from "../ids.ts";
 import { planMessages, UP_TO_DATE, type Plan } from "./plan.ts";
 import type { AlertPlanner } from "./plan-alert.ts";

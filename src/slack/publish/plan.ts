@@ -1,5 +1,5 @@
 import type { Timestamp } from "../../lib/clock.ts";
-import type { Wanted } from "../draw/content.ts";
+import type { Wanted } from "../render/content.ts";
 import { edit, type PostedMessage } from "./edit.ts";
 import { EDIT_LANE, postLane, type Rank } from "./lanes.ts";
 import { digestOf, isPartial, partial, type Records } from "./ledger.ts";

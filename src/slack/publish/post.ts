@@ -1,7 +1,7 @@
-import { bytesOf } from "../draw/mrkdwn.ts";
+import { bytesOf } from "../render/mrkdwn.ts";
 import type { SentMessage } from "../../runs/runner/ports.ts";
-import type { Content, Wanted } from "../draw/content.ts";
-import { MAX, textSum } from "../draw/limits.ts";
+import type { Content, Wanted } from "../render/content.ts";
+import { MAX, textSum } from "../render/limits.ts";
 import { sortSlackError } from "../web-client.ts";
 import { digestOf, partial } from "./ledger.ts";
 import { isLeftBehind, lookUp, refusalOf, sendFitting, type Sender, type SentForm, type Thread } from "./sender.ts";

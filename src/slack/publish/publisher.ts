@@ -11,7 +11,7 @@ import type {
   RecordStore,
   RunService,
 } from "../../runs/runner/ports.ts";
-import type { AlertCard } from "../draw/alert-card.ts";
+import type { AlertCard } from "../render/alert-card.ts";
 import type { Insight } from "../insight.ts";
 import type { Outgoing } from "../outgoing.ts";
 import type { Delay } from "../timing.ts";
@@ -22,7 +22,7 @@ import { createLedger, createRecent } from "./ledger.ts";
 import type { MatchAlert } from "./match-alert.ts";
 import { UP_TO_DATE, type Plan } from "./plan.ts";
 import { createRunGroups, planAlert, type AlertPlanner } from "./plan-alert.ts";
-import { createFacts, planRun, type RunDrawing, type RunPlanner } from "./plan-run.ts";
+import { createFacts, planRun, type RunRenderOptions, type RunPlanner } from "./plan-run.ts";
 import { planSilenceNotice } from "./plan-silence.ts";
 import { serveTerms, type Term } from "./sender-lock.ts";
 import { planRefusal, watchRefusals } from "./watch-refusals.ts";
@@ -53,7 +53,7 @@ export type PublisherStatus = {
   readonly isSender: boolean;
 };
 
-export type PublisherOptions = Omit<RunDrawing, "facts" | "permalink"> & {
+export type PublisherOptions = Omit<RunRenderOptions, "facts" | "permalink"> & {
   readonly outgoing: Pick<Outgoing, "post" | "update" | "findKeys" | "whoAmI" | "permalink">;
   readonly runs: Pick<RunService, "get" | "list" | "summaries" | "subscribe">;
   readonly alerts: AlertStore;
@@ -157,12 +157,12 @@ function createSenderRole(options: PublisherOptions, onIdle: () => void): Sender
     serve: async ({ signal: termEnds, isOurs }) => {
       const { lanes, facts, setBack } = kept;
       const signal = AbortSignal.any([termEnds, setBack.signal]);
-      const drawing = { ...options, permalink, facts };
+      const rendering = { ...options, permalink, facts };
       const recent = createRecent(options.clock);
       const ledger = createLedger(options.messages, recent, options.clock);
       const outgoing = watchRefusals(options);
       const sender = { ...options, outgoing, attachments: options.attachments, recent, ledger, isOurs };
-      const planOf = createPlanner({ ...options, drawing, sender, groups });
+      const planOf = createPlanner({ ...options, rendering, sender, groups });
       dispatcher = createDispatcher({ ...options, clock, planOf, lanes, probe, onIdle, signal });
       await dispatcher.run();
       dispatcher = undefined;
@@ -212,7 +212,7 @@ function split(subject: string): readonly [kind: string, rest: string] {
 }
 
 /** A Home is published as a whole, once for each revision of its item in the outbox. */
-function homePlanner({ keepHome, drawing: { clock } }: Planner): (item: OutboxItem) => Plan {
+function homePlanner({ keepHome, rendering: { clock } }: Planner): (item: OutboxItem) => Plan {
   const kept = new Map<string, { readonly revision: number; readonly againAt: number | undefined }>();
   return (item) => {
     const { subject, revision } = item;

@@ -1,8 +1,8 @@
 import type { Timestamp } from "../../lib/clock.ts";
 import type { Logger } from "../../lib/logger.ts";
 import type { SentMessage } from "../../runs/runner/ports.ts";
-import { section, type Content, type Wanted } from "../draw/content.ts";
-import { cut } from "../draw/mrkdwn.ts";
+import { section, type Content, type Wanted } from "../render/content.ts";
+import { cut } from "../render/mrkdwn.ts";
 import type { Outgoing, Place } from "../outgoing.ts";
 import { PASSING, sortSlackError } from "../web-client.ts";
 import type { Attachments } from "./attachments.ts";

@@ -1,15 +1,15 @@
 import type { Clock } from "../../lib/clock.ts";
 import { toFailure } from "../../lib/failure.ts";
 import type { MessageStore, Outbox } from "../../runs/runner/ports.ts";
-import { alertCardText } from "../draw/alert-card.ts";
-import { context, section, type Wanted } from "../draw/content.ts";
-import { link, mentions } from "../draw/mrkdwn.ts";
+import { alertCardText } from "../render/alert-card.ts";
+import { context, section, type Wanted } from "../render/content.ts";
+import { link, mentions } from "../render/mrkdwn.ts";
 import { KEYS } from "../ids.ts";
 import { fromRecord, isRecent, refusalLine, toRecord, type ChannelRefusal } from "../refused-channels.ts";
 import { sortSlackError } from "../web-client.ts";
 import { planMessages, UP_TO_DATE, type Plan } from "./plan.ts";
 import type { AlertPlanner } from "./plan-alert.ts";
-import type { RunDrawing } from "./plan-run.ts";
+import type { RunRenderOptions } from "./plan-run.ts";
 import { refusalOf, type Sender } from "./sender.ts";
 
 type Parts = Pick<Sender, "outgoing" | "logger"> & {
@@ -77,27 +77,27 @@ function createRecorder({ messages, outbox, clock }: Parts) {
 }
 
 type RefusalPlanner = Pick<AlertPlanner, "sender" | "alerts" | "channelOf" | "externalUrl"> & {
-  readonly drawing: Pick<RunDrawing, "waits" | "clock">;
+  readonly rendering: Pick<RunRenderOptions, "waits" | "clock">;
 };
 
 const SHOWN_GROUPS = 5;
 
 /** Plans the one message that tells `escalateTo` that Slack refuses a channel. A refused token cannot be reported. */
 export async function planRefusal(planner: RefusalPlanner, channel: string): Promise<Plan> {
-  const { sender, drawing, channelOf } = planner;
-  const { escalateTo } = drawing.waits;
+  const { sender, rendering, channelOf } = planner;
+  const { escalateTo } = rendering.waits;
   if (escalateTo === undefined) return UP_TO_DATE;
   // A user group cannot get a direct message, so it is mentioned in the default channel.
   const to = escalateTo.startsWith("S") ? channelOf(undefined) : escalateTo;
   const refusal = fromRecord(await sender.ledger.get(KEYS.refusal(channel)));
-  if (to === channel || refusal?.kind !== "channel" || refusal.isOver || !isRecent(refusal, drawing.clock.now()))
+  if (to === channel || refusal?.kind !== "channel" || refusal.isOver || !isRecent(refusal, rendering.clock.now()))
     return UP_TO_DATE;
   const key = KEYS.refusalNotice(channel, refusal.since);
   const records = await sender.ledger.records(key);
   if (records.get(key)?.ts !== undefined) return UP_TO_DATE;
   const calls = await planMessages(sender, {
     subject: KEYS.refusal(channel),
-    wanted: [{ ...(await drawNotice(planner, refusal, escalateTo)), key, mode: "once", urgent: true }],
+    wanted: [{ ...(await renderNotice(planner, refusal, escalateTo)), key, mode: "once", urgent: true }],
     records,
     threadOf: () => ({ place: { channel: to, threadTs: undefined }, root: undefined }),
     order: 0,
@@ -106,7 +106,7 @@ export async function planRefusal(planner: RefusalPlanner, channel: string): Pro
   return { calls, againAt: undefined };
 }
 
-async function drawNotice(
+async function renderNotice(
   { alerts, externalUrl }: RefusalPlanner,
   refusal: ChannelRefusal,
   escalateTo: string,

@@ -1,4 +1,4 @@
-import { drawSparkline, drawSvg, writeRange } from "../../lib/chart/draw-svg.ts";
+import { renderSparkline, renderSvg, writeRange } from "../../lib/chart/render-svg.ts";
 import { fitChart, type TimedChart } from "../../lib/chart/fit-chart.ts";
 import type { Frame } from "../../lib/chart/layout.ts";
 import { html, type Html } from "../../lib/html.ts";
@@ -12,7 +12,7 @@ export function smallChart(chart: TimedChart): Html | undefined {
   if (fitted.lines.length === 0) return undefined;
   // Not "since": the range is that of the points, which may cover only a part of the axis.
   const start = `${new Date(fitted.from).toISOString().slice(11, 16)} UTC`;
-  return html`${drawSparkline(fitted)}
+  return html`${renderSparkline(fitted)}
     <div class="axis"><span>${start}</span> <span>range ${writeRange(fitted)}</span></div>`;
 }
 
@@ -20,5 +20,5 @@ export function smallChart(chart: TimedChart): Html | undefined {
 export function chartFigure(chart: TimedChart): Html | undefined {
   const fitted = fitChart(chart);
   if (fitted.lines.length === 0) return undefined;
-  return html`<figure><figcaption><b>${fitted.title}</b></figcaption>${drawSvg(fitted, FRAME)}</figure>`;
+  return html`<figure><figcaption><b>${fitted.title}</b></figcaption>${renderSvg(fitted, FRAME)}</figure>`;
 }

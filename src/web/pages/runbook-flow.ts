@@ -65,11 +65,11 @@ function folded(steps: readonly FlowStep[]): Html {
 }
 
 function textBlock({ label, isCommand, parts }: FlowText): Html {
-  const drawn = parts.map(({ when, text, template }) => {
+  const rendered = parts.map(({ when, text, template }) => {
     const body = isCommand
       ? html`<pre class="preview">${cleanText(text)}</pre>`
       : prose(formatFilled(text, [template]));
     return when === undefined ? body : html`<p class="branch">${inline(when)}:</p><div class="chosen">${body}</div>`;
   });
-  return html`<p class="soft">${inline(label)}:</p><blockquote>${drawn}</blockquote>`;
+  return html`<p class="soft">${inline(label)}:</p><blockquote>${rendered}</blockquote>`;
 }

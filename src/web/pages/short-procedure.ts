@@ -22,7 +22,7 @@ const STEP_REMEDIES: Readonly<Record<ManualRemedy, readonly Remedy[]>> = {
   "peers.json": ["peers.json"],
 };
 
-type Line = { readonly text: string; readonly drawn: Html; readonly remedies: readonly Remedy[] };
+type Line = { readonly text: string; readonly rendered: Html; readonly remedies: readonly Remedy[] };
 
 /** The runbook's `byHand`, or else an outline of its steps. It is withheld if it asks for a forbidden remedy. */
 export function shortProcedure(start: Start, flow: Flow, forbidden: readonly Remedy[]): Html {
@@ -39,7 +39,7 @@ export function shortProcedure(start: Start, flow: Flow, forbidden: readonly Rem
     : all.slice(0, MOST_STEPS).filter(({ text }) => (words += text.split(/\s+/u).length) <= MOST_WORDS);
   if (shown.some(({ remedies }) => remedies.some((remedy) => forbidden.includes(remedy))))
     return html`<section><h2>By hand</h2><p>The usual procedure is not safe now. Follow the advice above.</p></section>`;
-  return html`<section><h2>${byHand ? "By hand" : "In short"}</h2><ol>${shown.map(({ drawn }) => html`<li>${drawn}</li>`)}</ol>
+  return html`<section><h2>${byHand ? "By hand" : "In short"}</h2><ol>${shown.map(({ rendered }) => html`<li>${rendered}</li>`)}</ol>
     ${all.length > shown.length && html`<p class="soft">And ${all.length - shown.length} more under "All steps".</p>`}</section>`;
 }
 
@@ -53,7 +53,7 @@ function written(line: string, { entry: { runbook }, prepared: { inputs, cluster
     const value = values.get(name) ?? "";
     return /^\w[\w.+/-]*$/u.test(value) || value === node?.address ? value : placeholder;
   });
-  return { text, drawn: prose(formatWritten(text)) };
+  return { text, rendered: prose(formatWritten(text)) };
 }
 
 /** What people and actions do; for a runbook that only reads, its checks. */
@@ -73,7 +73,7 @@ function outlined({ path, title, texts, remedy }: FlowStep, isConditional: boole
   const templates = [step?.title ?? title, ...commands.map(({ template }) => template)];
   return {
     text: [name, ...commands.map(({ text }) => text)].join("\n"),
-    drawn: html`${inline(name)}${commands.map(({ text }) => html`<pre class="preview">${cleanText(text)}</pre>`)}`,
+    rendered: html`${inline(name)}${commands.map(({ text }) => html`<pre class="preview">${cleanText(text)}</pre>`)}`,
     remedies: [
       ...(remedy === undefined ? manualRemedies(step) : [remedy]),
       ...(step !== undefined && isDeclared(step, entry) ? [] : templates.flatMap(inferTemplateRemedies)),

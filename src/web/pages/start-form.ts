@@ -52,7 +52,7 @@ function startForm({ entry: { runbook, digest }, prepared, clusters }: Start, ac
   const fields = Object.entries(runbook.inputs).map(([name, input]) => {
     const only = input.type === "cluster" && clusters.length === 1 ? known.clusters[0] : undefined;
     const value = Object.hasOwn(prepared.inputs, name) ? prepared.inputs[name] : only;
-    const drawn = valueField(input, {
+    const rendered = valueField(input, {
       ...known,
       id: `input-${name}`,
       name: INPUT_FIELD + name,
@@ -64,7 +64,7 @@ function startForm({ entry: { runbook, digest }, prepared, clusters }: Start, ac
     return {
       name: input.title ?? name,
       value,
-      drawn,
+      rendered,
       isNamed: value !== undefined && (isTarget || value !== defaultText(input)),
     };
   });
@@ -73,10 +73,10 @@ function startForm({ entry: { runbook, digest }, prepared, clusters }: Start, ac
     .map(({ name, value }, index) => html`${index > 0 && " · "}${name} <b>${value}</b>`);
   const why = whyNot(actor, { verb: "start runs", role: "responder" });
   return html`<form method="post" action="/runbooks/${encodeURIComponent(runbook.id)}">
-    <input type="hidden" name="digest" value="${digest}" /><p>${named}</p>${fields.map(({ value, drawn }) => value === undefined && drawn)}
+    <input type="hidden" name="digest" value="${digest}" /><p>${named}</p>${fields.map(({ value, rendered }) => value === undefined && rendered)}
     ${why === undefined && html`<button class="go" name="how" value="run">Start here</button>`}<button name="how" value="dry">Dry run</button>
     <p class="soft">${why === undefined ? "Every change waits for an approval. A dry run only reads and plans." : `${why}.`}</p>
-    <details class="choice"><summary>More options</summary>${fields.map(({ value, drawn }) => value !== undefined && drawn)}
+    <details class="choice"><summary>More options</summary>${fields.map(({ value, rendered }) => value !== undefined && rendered)}
       ${why === undefined && html`<p>${DRILL_WARNING}</p><button name="how" value="drill">Drill</button>`}${commands}</details></form>`;
 }
 

@@ -10,29 +10,29 @@ import {
   type Span,
 } from "../../runbook/formatting.ts";
 
-/** When a page is drawn, and whether its reader may see more than a summary. */
+/** When a page is rendered, and whether its reader may see more than a summary. */
 export type Reader = { readonly now: Timestamp; readonly mayRead: boolean };
 
 /** What the store holds, or why it cannot be read. */
 export type Read<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly why: string };
 
-/** Draws a text. A string counts as foreign: it makes no link and no block of code. */
+/** Renders a text. A string counts as untrusted: it makes no link and no block of code. */
 export function prose(text: Formatted | string): Html {
-  return html`${(typeof text === "string" ? formatForeign(text) : text).map((part) => drawPart(part))}`;
+  return html`${(typeof text === "string" ? formatForeign(text) : text).map((part) => renderPart(part))}`;
 }
 
-/** Draws a text within a line. A string has `code` and *bold* only. */
+/** Renders a text within a line. A string has `code` and *bold* only. */
 export function inline(text: Formatted | string): Html {
-  if (typeof text === "string") return drawLine(formatLine(text));
+  if (typeof text === "string") return renderLine(formatLine(text));
   const lines = text.flatMap((part): readonly Line[] => {
     if (part.kind === "block") return [[{ kind: "code", text: part.text }]];
     if (part.kind === "list") return part.items.flatMap((item) => item.lines);
     return part.kind === "paragraph" ? part.lines : [];
   });
-  return html`${lines.map((line, index) => html`${index > 0 && " "}${drawLine(line)}`)}`;
+  return html`${lines.map((line, index) => html`${index > 0 && " "}${renderLine(line)}`)}`;
 }
 
-function drawPart(part: Part): Html | undefined {
+function renderPart(part: Part): Html | undefined {
   if (part.kind === "gap") return undefined;
   if (part.kind === "block") return html`<pre>${part.text}</pre>`;
   if (part.kind === "paragraph") return html`<p>${withBreaks(part.lines)}</p>`;
@@ -41,15 +41,15 @@ function drawPart(part: Part): Html | undefined {
 }
 
 function withBreaks(lines: readonly Line[]): Html {
-  return html`${lines.map((line, index) => html`${index > 0 && html`<br />`}${drawLine(line)}`)}`;
+  return html`${lines.map((line, index) => html`${index > 0 && html`<br />`}${renderLine(line)}`)}`;
 }
 
-function drawLine(line: Line): Html {
-  return html`${line.map((span) => drawSpan(span))}`;
+function renderLine(line: Line): Html {
+  return html`${line.map((span) => renderSpan(span))}`;
 }
 
-function drawSpan(span: Span): Html | string {
-  if (span.kind === "bold") return html`<b>${drawLine(span.spans)}</b>`;
+function renderSpan(span: Span): Html | string {
+  if (span.kind === "bold") return html`<b>${renderLine(span.spans)}</b>`;
   if (span.kind === "link") return html`<a href="${span.address}" rel="noreferrer">${span.label ?? span.address}</a>`;
   return span.kind === "code" ? html`<code>${span.text}</code>` : span.text;
 }

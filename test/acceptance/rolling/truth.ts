@@ -3,9 +3,9 @@ import type { StandInMessage } from "../../../src/demo/slack/workspace.ts";
 import { replay } from "../../../src/runs/engine/evolve.ts";
 import type { GateRecord } from "../../../src/runs/engine/run.ts";
 import type { Store } from "../../../src/runs/store/store.ts";
-import { isAwaitingApproval, outcomeHead } from "../../../src/slack/draw/gate.ts";
-import { outcomeLine } from "../../../src/slack/draw/run-card.ts";
-import { describeRunStatus, type AnyRun } from "../../../src/slack/draw/run-status.ts";
+import { isAwaitingApproval, outcomeHead } from "../../../src/slack/render/gate.ts";
+import { outcomeLine } from "../../../src/slack/render/run-card.ts";
+import { describeRunStatus, type AnyRun } from "../../../src/slack/render/run-status.ts";
 import { ACTIONS, KEYS, writeValue } from "../../../src/slack/ids.ts";
 import { buttonsOf } from "./scripted-people.ts";
 

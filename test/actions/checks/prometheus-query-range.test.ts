@@ -43,13 +43,13 @@ describe("how a value went, for a chart", () => {
     { name: "one series", count: 1, drawn: 1, value: noise },
     { name: "three series", count: 3, drawn: 3, value: noise },
     { name: "five raft indexes", count: 5, drawn: 5, value: (step: number) => 123_456_789 + step * 7 },
-  ])("draws all of $name in at most 4 kB", async ({ count, drawn, value }) => {
+  ])("renders all of $name in at most 4 kB", async ({ count, drawn: rendered, value }) => {
     const outcome = await runCheck(count, value);
-    expect(outcome.drawn).toBe(drawn);
+    expect(outcome.drawn).toBe(rendered);
     expect(outcome.bytes).toBeLessThanOrEqual(4096);
   });
 
-  it("draws fewer of ten series rather than more than 4 kB, and tells of all", async () => {
+  it("renders fewer of ten series rather than more than 4 kB, and reports all", async () => {
     const outcome = await runCheck(10, noise);
     expect(outcome.answer["series"]).toHaveLength(10);
     expect(outcome.drawn).toBeGreaterThanOrEqual(1);

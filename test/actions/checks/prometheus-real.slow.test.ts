@@ -45,7 +45,7 @@ describeWith(["prometheus"], "the checks of Prometheus on a real one", () => {
     expect(await runCheck(prometheusQuery, { query: promql })).toMatchObject(gives);
   });
 
-  it("read how a value went, and draw it", async () => {
+  it("read a value's history, and render it", async () => {
     // Rises by one each second, whatever Prometheus has scraped.
     const result = await runCheck(prometheusQueryRange, { query: "vector(time())", window: "30m" });
     expect(result).toMatchObject({ found: true, count: 1, chart: "▁▁▁▁▁▂▂▂▂▂▃▃▃▃▃▄▄▄▄▄▅▅▅▅▅▆▆▆▆▆▇▇▇▇▇█████" });

@@ -14,7 +14,7 @@ describe("sparkline", () => {
     { name: "no value", values: [], line: "" },
     { name: "only gaps", values: [Number.NaN, Number.NaN], line: "··" },
     { name: "huge numbers, whose distance is infinite", values: [-1.7e308, 1.7e308], line: "▁█" },
-  ])("draws $name", ({ values, line }) => {
+  ])("renders $name", ({ values, line }) => {
     expect(sparkline(values, 40)).toBe(line);
   });
 

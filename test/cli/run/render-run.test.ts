@@ -16,7 +16,7 @@ import {
   toManual,
   yes,
 } from "../../runs/engine/run-specification.ts";
-import { loaded } from "../../slack/draw/draw.ts";
+import { loaded } from "../../slack/render/render.ts";
 import { gateOpened, started } from "../../slack/timeline.ts";
 
 const HINT = "  Not working? Help and every step: sealwatch follow R1 --details";

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "@jest/globals";
 import { actions, checks } from "../../../src/actions/registry.ts";
-import { drawFlow } from "../../../src/cli/runbook/draw-flow.ts";
+import { renderFlow } from "../../../src/cli/runbook/render-flow.ts";
 import { builtinRunbooks } from "../../../src/lib/package/files.ts";
 import { loadCatalog } from "../../../src/runbook/catalog/load.ts";
 import { allSteps } from "../../../src/runbook/steps.ts";
@@ -154,7 +154,7 @@ If a person aborts
       const flow = flowOf(entry, { checks, actions });
       const described = flatten([...flow.steps, ...flow.onAbort.steps]).map(({ path }) => path);
       expect(described).toEqual(allSteps(entry).map(({ path }) => path));
-      expect(drawFlow(entry.runbook, flow, { full: true, styled: false }).join("\n")).not.toMatch(
+      expect(renderFlow(entry.runbook, flow, { full: true, styled: false }).join("\n")).not.toMatch(
         /undefined|\[object/u,
       );
     }

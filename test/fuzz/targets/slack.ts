@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { App } from "@slack/bolt";
 import { checkMessage } from "../../../src/demo/slack/check/payload.ts";
-import type { Content } from "../../../src/slack/draw/content.ts";
+import type { Content } from "../../../src/slack/render/content.ts";
 import { ACTIONS, BLOCKS, VIEWS } from "../../../src/slack/ids.ts";
 import { listen } from "../../../src/slack/interactions.ts";
 import { ClickBody, CommandBody, SubmitBody } from "../../../src/slack/payloads.ts";
@@ -15,7 +15,7 @@ import { CANARY, mutateJson, mutateText } from "../mutate.ts";
 const SCHEMAS = { command: CommandBody, action: ClickBody, view: SubmitBody };
 type Kind = keyof typeof SCHEMAS;
 
-/** A choice in the start form only redraws that form. */
+/** A choice in the start form only re-renders that form. */
 const BUTTONS = Object.values(ACTIONS).filter((action) => action !== ACTIONS.formCluster);
 /** A form carries the ids of its person and place, and has no room for one that is far longer than any of Slack's. */
 const LONG_ID = /"(?:id|user_id|ts|thread_ts)":"[^"]{1000}/u;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { nextGroup, Payload, toAlertGroup } from "../../../src/alerting/alert-group.ts";
 import { checkMessage } from "../../../src/demo/slack/check/payload.ts";
-import { alertMessages } from "../../../src/slack/draw/alert-card.ts";
+import { alertMessages } from "../../../src/slack/render/alert-card.ts";
 import { fitted } from "../../../src/slack/publish/create-outgoing.ts";
 import { alert, payload } from "../../alerting/payloads.ts";
 import { fuzzerOf } from "../fuzz.ts";

@@ -22,7 +22,7 @@ describeOnBoth(
   ["vault", "openbao", "prometheus", "promtool"],
   "high-latency on a real cluster that a Prometheus watches",
   (product) => {
-    it("draws how requests, commits and leases went in the hour before, from what it has scraped of sealwatch itself", async () => {
+    it("charts how requests, commits and leases went in the hour before, from what it has scraped of sealwatch itself", async () => {
       await using home = await temporaryDirectory();
       await using prometheus = await startPrometheus({
         directory: home.path,

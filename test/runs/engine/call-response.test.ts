@@ -7,7 +7,7 @@ import { viewRun } from "../../../src/runs/engine/view.ts";
 import { exportRun } from "../../../src/runs/export/export-file.ts";
 import { exportMarkdown } from "../../../src/runs/export/markdown.ts";
 import { pageOfRun } from "../../web/runs.ts";
-import { draw, loaded, messageOf } from "../../slack/draw/draw.ts";
+import { render, loaded, messageOf } from "../../slack/render/render.ts";
 import { actor, attemptId, given, play, T0, toAttempted } from "./run-specification.ts";
 
 const RESPONDED_AT = T0 + 7;
@@ -177,6 +177,6 @@ describe("a program's output in the views", () => {
   it("is shown to the people who must decide, in the terminal and in Slack", () => {
     const undecided = play([...toCall("people-decide"), endedBadly()]).events;
     expect(renderRun(loaded(undecided).run).at(-1)?.lines).toContain("    │ no such host");
-    expect(JSON.stringify(draw(undecided).messages)).toContain("The program wrote:\\n```\\nno such host\\n```");
+    expect(JSON.stringify(render(undecided).messages)).toContain("The program wrote:\\n```\\nno such host\\n```");
   });
 });

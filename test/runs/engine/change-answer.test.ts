@@ -3,7 +3,7 @@ import { readReply } from "../../../src/cli/run/prompt.ts";
 import { changeableAnswer } from "../../../src/runs/engine/rewind.ts";
 import { bookOf, innerOf, playBook, type Play } from "./nested-specification.ts";
 import { actor, T0 } from "./run-specification.ts";
-import { draw } from "../../slack/draw/draw.ts";
+import { render } from "../../slack/render/render.ts";
 import { gate } from "../../slack/timeline.ts";
 
 const ASK = { id: "way", ask: "Can it come back?", answer: { type: "bool" }, labels: { no: "It is gone" } };
@@ -26,12 +26,12 @@ describe("a changed answer", () => {
     ["no", "no"],
   ])("from %s to %s leads where the second would have, in a new message", (first, second) => {
     const play = answered(first);
-    const oldKey = draw(play.events()).messages.at(-1)?.key;
+    const oldKey = render(play.events()).messages.at(-1)?.key;
     play.send(change);
     play.send(answer(second));
     const state = (each: Play) => [each.steps(), each.open().results, each.open().blocks, each.open().phase];
     expect(state(play)).toEqual(state(answered(second)));
-    expect(draw(play.events()).messages.at(-1)?.key).not.toBe(oldKey);
+    expect(render(play.events()).messages.at(-1)?.key).not.toBe(oldKey);
   });
 
   it("goes back into an include that has ended", () => {

@@ -6,7 +6,7 @@ import type { FinishedRun, OpenRun } from "../../../src/runs/engine/run.ts";
 import { exportRun } from "../../../src/runs/export/export-file.ts";
 import { exportMarkdown } from "../../../src/runs/export/markdown.ts";
 import { phasesOf } from "../../../src/runs/screen/phases.ts";
-import { stepMessage } from "../../../src/slack/draw/step-message.ts";
+import { stepMessage } from "../../../src/slack/render/step-message.ts";
 import { pageOfRun } from "../../web/runs.ts";
 import { bookOf, innerOf, known, playBook, type Play } from "./nested-specification.ts";
 import { T0 } from "./run-specification.ts";

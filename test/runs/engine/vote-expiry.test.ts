@@ -6,7 +6,7 @@ import type { FinishedRun, OpenRun } from "../../../src/runs/engine/run.ts";
 import { viewRun } from "../../../src/runs/engine/view.ts";
 import { exportRun } from "../../../src/runs/export/export-file.ts";
 import { exportMarkdown } from "../../../src/runs/export/markdown.ts";
-import { traceBlocks } from "../../../src/slack/draw/trace.ts";
+import { traceBlocks } from "../../../src/slack/render/trace.ts";
 import { pageOfRun } from "../../web/runs.ts";
 import { actor, given, MINUTE, play, reading, start, T0, toGate, yes } from "./run-specification.ts";
 

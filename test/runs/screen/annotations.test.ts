@@ -3,7 +3,7 @@ import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import { noteKind, taskAnnotations } from "../../../src/runs/engine/stored-annotations.ts";
 import { isWarning, keptText } from "../../../src/runs/screen/remarks.ts";
 import { screenOf } from "../../../src/runs/screen/screen.ts";
-import { loaded } from "../../slack/draw/draw.ts";
+import { loaded } from "../../slack/render/render.ts";
 import { bookOf, innerOf, known, playBook } from "../engine/nested-specification.ts";
 import { actor, T0 } from "../engine/run-specification.ts";
 

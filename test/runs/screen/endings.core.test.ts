@@ -14,7 +14,7 @@ import { draftPostmortem } from "../../../src/runs/export/postmortem.ts";
 import { helpOf } from "../../../src/runs/screen/request.ts";
 import { runList } from "../../../src/web/pages/run-list.ts";
 import { runPage } from "../../../src/web/pages/run-page.ts";
-import { draw, loaded } from "../../slack/draw/draw.ts";
+import { render, loaded } from "../../slack/render/render.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
 import { actor } from "../engine/run-specification.ts";
 
@@ -57,7 +57,7 @@ const VISITOR = {
 
 function screensOf(events: readonly RunEvent[]): readonly string[] {
   const now = loaded(events);
-  const { messages } = draw(events);
+  const { messages } = render(events);
   return [
     JSON.stringify([messages[0], messages.at(-1)]),
     String(runPage(now, VISITOR).body),

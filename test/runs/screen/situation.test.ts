@@ -2,7 +2,7 @@ import { expect, it } from "@jest/globals";
 import type { ProblemView } from "../../../src/diagnosis/status-view.ts";
 import type { OpenRun } from "../../../src/runs/engine/run.ts";
 import { situationOf } from "../../../src/runs/screen/situation.ts";
-import { loaded } from "../../slack/draw/draw.ts";
+import { loaded } from "../../slack/render/render.ts";
 import { started, T0 } from "../../slack/timeline.ts";
 import { SEALED, problemView } from "../../slack/status-views.ts";
 

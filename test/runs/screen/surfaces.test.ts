@@ -3,11 +3,11 @@ import { renderRun } from "../../../src/cli/run/render-run.ts";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import { helpOf } from "../../../src/runs/screen/request.ts";
 import { screenOf } from "../../../src/runs/screen/screen.ts";
-import { closedMessage } from "../../../src/slack/draw/closed-request.ts";
+import { closedMessage } from "../../../src/slack/render/closed-request.ts";
 import { bookOf, known, playBook } from "../engine/nested-specification.ts";
 import { actor, T0 } from "../engine/run-specification.ts";
-import { draw, loaded, messageOf, WAITS } from "../../slack/draw/draw.ts";
-import { detailsOf } from "../../slack/draw/details.ts";
+import { render, loaded, messageOf, WAITS } from "../../slack/render/render.ts";
+import { detailsOf } from "../../slack/render/details.ts";
 import { pageOfRun } from "../../web/runs.ts";
 import { visibleText } from "../../acceptance/threads/count-words.ts";
 import { gateOpened, started } from "../../slack/timeline.ts";
@@ -20,7 +20,7 @@ const alice = { by: actor("alice"), at: T0 + 5 };
 function firstScreens(events: readonly RunEvent[]): readonly string[] {
   const now = loaded(events);
   return [
-    draw(events).messages.map(visibleText).join("\n"),
+    render(events).messages.map(visibleText).join("\n"),
     String(pageOfRun(now, T0).body)
       .replace(/<details id="trace"[^]*/u, "")
       .replaceAll(/<details[^]*?<\/details>/gu, ""),
@@ -56,7 +56,7 @@ describe("a result before a task", () => {
     const play = playBook(bookOf([step, TASK], { foldChecks }));
     play.send(known("look", true));
     expect(firstScreens(play.events()).map((screen) => screen.includes("Xyzzy"))).toEqual([isShown, isShown, isShown]);
-    expect(draw(play.events()).messages).toHaveLength(2);
+    expect(render(play.events()).messages).toHaveLength(2);
     expect(await detailsOf(play.events())).toContain("Xyzzy");
   });
 
@@ -106,12 +106,12 @@ describe("every surface", () => {
       expect(screen).toMatch(/calls are real[^]*root token leaked[^]*calls are real[^]*Call the key holders/u);
   });
 
-  it("draws no tick for a run that has not fixed it", () => {
+  it("renders no tick for a run that has not fixed it", () => {
     const play = playBook(bookOf([{ id: "tell", say: "Sealed." }, TASK]));
     const end: RunEvent = { type: "RunFinished", at: T0, result: "stopped", text: "Not fixed: sealed.", by: undefined };
     const events = [...play.events(), end];
     for (const screen of firstScreens(events)) expect(screen).toMatch(/not fixed/iu);
-    expect(JSON.stringify([draw(events), firstScreens(events)])).not.toMatch(/[✓✔]|check_mark|Stopped/u);
+    expect(JSON.stringify([render(events), firstScreens(events)])).not.toMatch(/[✓✔]|check_mark|Stopped/u);
   });
 });
 

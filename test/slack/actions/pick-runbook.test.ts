@@ -56,7 +56,7 @@ describe("another cluster in the form", () => {
     private_metadata: metadata,
     state: { values: { [BLOCKS.runInput("cluster")]: { a: { selected_option: { value: "staging" } } } } },
   });
-  const drawn = startRunModal({
+  const rendered = startRunModal({
     runbook,
     inputs: {},
     clusters: [],
@@ -66,9 +66,9 @@ describe("another cluster in the form", () => {
     how: { dryRun: true, drill: false },
   });
 
-  it("draws its nodes, and keeps what the form is about", async () => {
+  it("renders its nodes, and keeps what the form is about", async () => {
     const bot = fakeBot();
-    const metadata = String(drawn.private_metadata);
+    const metadata = String(rendered.private_metadata);
     expect(await changeCluster(bot, click({ form: form(metadata) }))).toBeUndefined();
     const [view] = bot.views;
     expect(JSON.stringify(view?.blocks)).toContain("vault-s0");
@@ -87,7 +87,7 @@ describe("another cluster in the form", () => {
 
   it("does nothing when the runbook is gone", async () => {
     const bot = fakeBot({ catalog: catalogOf() });
-    await changeCluster(bot, click({ form: form(String(drawn.private_metadata)) }));
+    await changeCluster(bot, click({ form: form(String(rendered.private_metadata)) }));
     expect(bot.views).toEqual([]);
   });
 });

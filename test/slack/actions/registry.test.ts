@@ -1,9 +1,9 @@
 import { describe, expect, it } from "@jest/globals";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import { BUTTONS, MODALS } from "../../../src/slack/actions/registry.ts";
-import { alertCard } from "../../../src/slack/draw/alert-card.ts";
+import { alertCard } from "../../../src/slack/render/alert-card.ts";
 import { ACTIONS, unnumbered, VIEWS } from "../../../src/slack/ids.ts";
-import { actionsOf, draw } from "../draw/draw.ts";
+import { actionsOf, render } from "../render/render.ts";
 import {
   alertGroup,
   asked,
@@ -34,7 +34,7 @@ describe("every button that a message has", () => {
   it.each(PHASES.map((events) => ({ phase: events.at(-1)?.type, events })))(
     "is handled, in a run after $phase",
     ({ events }) => {
-      const actions = draw([started("R1"), ...events]).messages.flatMap(actionsOf);
+      const actions = render([started("R1"), ...events]).messages.flatMap(actionsOf);
       expect(actions.length).toBeGreaterThan(1);
       for (const action of actions) expect(BUTTONS).toHaveProperty([unnumbered(action)]);
     },

@@ -5,8 +5,8 @@ import { checkView } from "../../../src/demo/slack/check/payload.ts";
 import { Runbook } from "../../../src/runbook/schema.ts";
 import { namedBy, optionOf } from "../../../src/slack/actions/fields.ts";
 import { startRunModal, type StartRunForm } from "../../../src/slack/actions/start-form.ts";
-import { fitView } from "../../../src/slack/draw/limits.ts";
-import { clean } from "../../../src/slack/draw/mrkdwn.ts";
+import { fitView } from "../../../src/slack/render/limits.ts";
+import { clean } from "../../../src/slack/render/mrkdwn.ts";
 import { runbook } from "../timeline.ts";
 import { clusterOf } from "../world.ts";
 
@@ -27,7 +27,7 @@ const text = fc.oneof(
 );
 const name = fc.oneof(text, fc.string({ minLength: 1, maxLength: 90 }));
 
-const draw = (form: Partial<StartRunForm>): types.ModalView =>
+const render = (form: Partial<StartRunForm>): types.ModalView =>
   fitView(
     clean(startRunModal({ runbook, inputs: {}, clusters: [], place, alertGroup: undefined, ...form })),
   ) satisfies types.ModalView;
@@ -60,7 +60,7 @@ describe("the form for a run's inputs", () => {
             digest: "ab".repeat(32),
             how: { dryRun: true, drill: true },
           };
-          expect(checkView(draw(form))).toBeUndefined();
+          expect(checkView(render(form))).toBeUndefined();
         },
       ),
       { numRuns: 60 },
@@ -72,14 +72,14 @@ describe("the form for a run's inputs", () => {
       Array.from({ length: 40 }, (_, index) => [`input_${index}`, { type: "string" } as const]),
     );
     const given = Object.fromEntries(Object.keys(inputs).map((key) => [key, "v".repeat(200)]));
-    const view = draw({ runbook: { ...runbook, inputs }, inputs: given });
+    const view = render({ runbook: { ...runbook, inputs }, inputs: given });
     expect(checkView(view)).toBeUndefined();
     // Nothing is lost: what does not fit into the form's memory stands in its fields.
     expect(JSON.stringify(view).split("v".repeat(200))).toHaveLength(41);
   });
 
   it("keeps within what slack remembers when what is taken away as a secret makes it longer", () => {
-    const view = draw({ inputs: { given: `${SECRET} `.repeat(110) } });
+    const view = render({ inputs: { given: `${SECRET} `.repeat(110) } });
     expect(checkView(view)).toBeUndefined();
     expect(JSON.stringify(view)).not.toContain(SECRET);
   });
@@ -94,7 +94,7 @@ describe("the form for a run's inputs", () => {
       grace: { type: "duration", min: "10s" },
       why: { type: "string" },
     };
-    const view = draw({
+    const view = render({
       runbook: { ...runbook, inputs: Runbook.shape.inputs.parse(inputs) },
       inputs: { cluster: "prod" },
       clusters: [clusterOf("prod", ["vault-0"])],
@@ -117,14 +117,14 @@ describe("the form for a run's inputs", () => {
 
   it("offers the nodes of the cluster that is given or chosen, and of all when none is", () => {
     const clusters = [clusterOf("prod", ["vault-0"]), clusterOf("staging", ["vault-s0"])];
-    expect(JSON.stringify(draw({ clusters, inputs: { cluster: "prod" } }))).not.toContain("vault-s0");
-    expect(JSON.stringify(draw({ clusters, filled: { cluster: "prod" } }))).not.toContain("vault-s0");
-    expect(JSON.stringify(draw({ clusters }))).toContain("vault-s0");
+    expect(JSON.stringify(render({ clusters, inputs: { cluster: "prod" } }))).not.toContain("vault-s0");
+    expect(JSON.stringify(render({ clusters, filled: { cluster: "prod" } }))).not.toContain("vault-s0");
+    expect(JSON.stringify(render({ clusters }))).toContain("vault-s0");
   });
 
   it("offers each name once when nodes of two clusters are called the same", () => {
     const clusters = [clusterOf("prod", ["vault-0", "vault-1"]), clusterOf("staging", ["vault-0"])];
-    const view = draw({ clusters });
+    const view = render({ clusters });
     expect(checkView(view)).toBeUndefined();
     const { element } = inputsOf(view)[1] ?? {};
     expect(element).toMatchObject({ options: [{ value: "vault-0" }, { value: "vault-1" }] });
@@ -133,18 +133,18 @@ describe("the form for a run's inputs", () => {
   it("gives the nodes' field another id for another cluster, so that slack forgets what was chosen in it", () => {
     const clusters = [clusterOf("prod", ["vault-0"]), clusterOf("staging", ["vault-s0"])];
     const ids = [{}, { cluster: "prod" }, { cluster: "staging" }].map(
-      (filled) => inputsOf(draw({ clusters, filled }))[1]?.block_id,
+      (filled) => inputsOf(render({ clusters, filled }))[1]?.block_id,
     );
     expect(new Set(ids).size).toBe(3);
   });
 
   it("chooses the only cluster that there is", () => {
-    const view = draw({ clusters: [clusterOf("prod", ["vault-0"])] });
+    const view = render({ clusters: [clusterOf("prod", ["vault-0"])] });
     expect(JSON.stringify(inputsOf(view)[0])).toContain('"initial_option":{"text":{"type":"plain_text","text":"prod"}');
   });
 
   it("lets people type a node while none was found yet", () => {
-    const view = draw({ clusters: [clusterOf("prod", [])] });
+    const view = render({ clusters: [clusterOf("prod", [])] });
     expect(inputsOf(view)[1]?.element.type).toBe("plain_text_input");
   });
 
@@ -153,12 +153,12 @@ describe("the form for a run's inputs", () => {
     { name: "a name of more than 75 characters", nodes: ["vault-0", "n".repeat(76)] },
     { name: "a name that would be cleaned away", nodes: ["vault-0", `vault-${SECRET}`] },
   ])("makes a list that is searched of $name", ({ nodes }) => {
-    const view = draw({ clusters: [clusterOf("prod", nodes)] });
+    const view = render({ clusters: [clusterOf("prod", nodes)] });
     expect(inputsOf(view)[1]?.element).toMatchObject({ type: "external_select", min_query_length: 0 });
   });
 
   it("remembers the digest of the runbook in a form that no search for secrets takes away", () => {
-    expect(draw({ digest: "ab".repeat(32) }).private_metadata).toContain(`sha256:${"ab".repeat(32)}`);
+    expect(render({ digest: "ab".repeat(32) }).private_metadata).toContain(`sha256:${"ab".repeat(32)}`);
   });
 });
 

@@ -5,7 +5,7 @@ import type { Actor, Role } from "../../../src/people/access/person.ts";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import type { OutboxItem } from "../../../src/runs/runner/ports.ts";
 import { summarize } from "../../../src/runs/runner/timeline.ts";
-import type { Block } from "../../../src/slack/draw/content.ts";
+import type { Block } from "../../../src/slack/render/content.ts";
 import { createHomeKeeper, type HomeParts } from "../../../src/slack/home/keep-home.ts";
 import type { DrillFacts } from "../../../src/slack/insight.ts";
 import { memoryMessages, memoryRuns } from "../memory.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { Runbook } from "../../../src/runbook/schema.ts";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
-import { drawChart } from "../../../src/slack/draw/chart/draw-chart.ts";
+import { renderChart } from "../../../src/slack/render/chart/render-chart.ts";
 import { finished, gateOpened, manualBegun, noted, runbook, started, T0 } from "../timeline.ts";
 import { buttonsOf, byKey, openWorld, textOf, until, type World } from "../world.ts";
 import { PNG } from "./attachments-world.ts";
@@ -53,7 +53,7 @@ function hasImage(world: World): boolean {
 
 describe("a chart in a run's thread", () => {
   it("is really drawn below the step's text, and its alt text has the numbers", async () => {
-    await using world = await openWorld({ drawChart });
+    await using world = await openWorld({ renderChart });
     world.runs.append("R1", ...chartEvents(), ...gateOpened());
     await world.bot.idle();
     await until(() => hasImage(world));
@@ -68,7 +68,7 @@ describe("a chart in a run's thread", () => {
 
   it("holds up no gate: while it is drawn the gate is there", async () => {
     const endless = new Promise<Uint8Array>(() => {});
-    await using world = await openWorld({ drawChart: async () => await endless });
+    await using world = await openWorld({ renderChart: async () => await endless });
     world.runs.append("R1", ...chartEvents(), ...gateOpened());
     await until(() => world.slack.messages().some(byKey("run:R1/gate:step_down.1")));
     expect(buttonsOf(world.slack.messages().find(byKey("run:R1/gate:step_down.1")))).toContain(
@@ -79,7 +79,7 @@ describe("a chart in a run's thread", () => {
   });
 
   it("is added later while Slack processes the file, and the text is shown meanwhile", async () => {
-    await using world = await openWorld({ drawChart: async () => await Promise.resolve(PNG) });
+    await using world = await openWorld({ renderChart: async () => await Promise.resolve(PNG) });
     world.slack.holdFiles(true);
     world.runs.append("R1", ...chartEvents(), ...gateOpened());
     // Refused with the image at least once.
@@ -96,7 +96,7 @@ describe("a chart in a run's thread", () => {
 
   it("is added to a task that ended while it was drawn", async () => {
     const image = Promise.withResolvers<Uint8Array>();
-    await using world = await openWorld({ drawChart: async () => await image.promise });
+    await using world = await openWorld({ renderChart: async () => await image.promise });
     const task = () =>
       world.slack.messages().find(({ metadata }) => JSON.stringify(metadata).includes("manual:unseal"));
     world.runs.append("R1", ...chartEvents(), ...manualBegun());
@@ -110,7 +110,7 @@ describe("a chart in a run's thread", () => {
   });
 
   it("is left out when the bot may not upload: the text is posted, and nothing is retried", async () => {
-    await using world = await openWorld({ drawChart: async () => await Promise.resolve(PNG) });
+    await using world = await openWorld({ renderChart: async () => await Promise.resolve(PNG) });
     world.slack.failNext("files.getUploadURLExternal", { error: "missing_scope" });
     world.runs.append("R1", ...chartEvents(), ...gateOpened());
     await world.bot.idle();
@@ -122,7 +122,7 @@ describe("a chart in a run's thread", () => {
   });
 
   it("is drawn and uploaded once over a restart", async () => {
-    await using world = await openWorld({ drawChart: async () => await Promise.resolve(PNG) });
+    await using world = await openWorld({ renderChart: async () => await Promise.resolve(PNG) });
     world.runs.append("R1", ...chartEvents(), ...gateOpened());
     await world.bot.idle();
     await until(() => hasImage(world));
@@ -135,7 +135,7 @@ describe("a chart in a run's thread", () => {
   });
 
   it("leaves what is too long for a message as a file in the thread", async () => {
-    await using world = await openWorld({ drawChart: async () => await Promise.resolve(PNG) });
+    await using world = await openWorld({ renderChart: async () => await Promise.resolve(PNG) });
     const text = Array.from({ length: 400 }, (_, line) => `lease ${line} of database/creds/readonly`).join("\n");
     world.runs.append("R1", ...chartEvents(text));
     await world.bot.idle();

@@ -2,7 +2,7 @@ import { startSlackStandIn, type SlackStandIn } from "../../../src/demo/slack/st
 import type { Chart } from "../../../src/lib/chart.ts";
 import type { LogFacts, Logger } from "../../../src/lib/logger.ts";
 import { Secret } from "../../../src/lib/secret.ts";
-import type { Wanted } from "../../../src/slack/draw/content.ts";
+import type { Wanted } from "../../../src/slack/render/content.ts";
 import type { Outgoing, Place } from "../../../src/slack/outgoing.ts";
 import {
   createAttachments,
@@ -24,7 +24,7 @@ export type AttachmentsWorld = AsyncDisposable & {
   readonly messages: ReturnType<typeof memoryMessages>;
   readonly logs: readonly string[];
   /** Charts as they came to be drawn. */
-  readonly drawn: readonly Chart[];
+  readonly rendered: readonly Chart[];
   /** A thread in Slack. */
   readonly place: Place;
   readonly pass: (milliseconds: number) => void;
@@ -62,12 +62,12 @@ export async function openAttachments({ scopes, ...change }: WorldChange = {}): 
     false,
   );
   const messages = memoryMessages();
-  const drawn: Chart[] = [];
+  const rendered: Chart[] = [];
   const options: AttachmentsOptions = {
     outgoing,
     messages,
-    drawChart: async (chart) => {
-      drawn.push(chart);
+    renderChart: async (chart) => {
+      rendered.push(chart);
       return await Promise.resolve(PNG);
     },
     clock,
@@ -82,7 +82,7 @@ export async function openAttachments({ scopes, ...change }: WorldChange = {}): 
     attachments,
     messages,
     logs,
-    drawn,
+    rendered,
     place,
     pass: (milliseconds) => void (now += milliseconds),
     another: (again = {}) => createAttachments({ ...options, ...again }),

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import type { Chart } from "../../../src/lib/chart.ts";
-import { section, type Block, type Wanted } from "../../../src/slack/draw/content.ts";
+import { section, type Block, type Wanted } from "../../../src/slack/render/content.ts";
 import { openAttachments, PNG } from "./attachments-world.ts";
 
 const T0 = Date.UTC(2026, 10, 22, 3);
@@ -70,7 +70,7 @@ describe("attaching images to a message", () => {
 
   it("waits for no drawing", async () => {
     const endless = new Promise<Uint8Array>(() => {});
-    await using world = await openAttachments({ drawChart: async () => await endless });
+    await using world = await openAttachments({ renderChart: async () => await endless });
     expect(await world.attachments.resolve(withChart, world.place)).toMatchObject({ againMs: 1000 });
     expect(await world.attachments.resolve(withChart, world.place)).toMatchObject({ againMs: 1000 });
   });
@@ -86,7 +86,7 @@ describe("attaching images to a message", () => {
     const content = await other.resolve(withChart, world.place);
     expect(imagesOf(content.blocks)).toHaveLength(1);
     expect(content.againMs).toBeUndefined();
-    expect(world.drawn).toHaveLength(1);
+    expect(world.rendered).toHaveLength(1);
     expect(countCalls(world.slack.calls(), upload("completeUploadExternal"))).toBe(1);
   });
 
@@ -142,16 +142,16 @@ describe("omitting an image", () => {
   it.each([
     {
       name: "cannot be drawn",
-      drawChart: async () => await Promise.reject(new Error("no such font")),
+      renderChart: async () => await Promise.reject(new Error("no such font")),
       words: "no such font",
     },
     {
       name: "is too big",
-      drawChart: async () => await Promise.resolve(new Uint8Array(300_001)),
+      renderChart: async () => await Promise.resolve(new Uint8Array(300_001)),
       words: "300001 bytes",
     },
-  ])("says once that a chart $name", async ({ drawChart, words }) => {
-    await using world = await openAttachments({ drawChart });
+  ])("says once that a chart $name", async ({ renderChart, words }) => {
+    await using world = await openAttachments({ renderChart });
     expect(imagesOf((await world.settle(withChart)).blocks)).toEqual([]);
     await world.settle(withChart);
     expect(world.logs).toHaveLength(1);
@@ -377,8 +377,8 @@ describe("keeping secrets out of images and files", () => {
     });
     const content = await world.settle(wanted);
     await world.outgoing.post(world.place, [wanted.key], content, false);
-    expect(JSON.stringify(world.drawn)).not.toContain("A1b2C3d4");
-    expect(JSON.stringify(world.drawn)).toContain("redacted Vault token");
+    expect(JSON.stringify(world.rendered)).not.toContain("A1b2C3d4");
+    expect(JSON.stringify(world.rendered)).toContain("redacted Vault token");
     expect(JSON.stringify(content)).not.toContain("A1b2C3d4");
     expect(JSON.stringify(world.slack.payloads())).not.toContain("A1b2C3d4");
     const written = world.slack
@@ -391,7 +391,7 @@ describe("keeping secrets out of images and files", () => {
 
   it("logs nothing that looks like one", async () => {
     await using world = await openAttachments({
-      drawChart: async () => await Promise.reject(new Error(`no glyph for ${canary}`)),
+      renderChart: async () => await Promise.reject(new Error(`no glyph for ${canary}`)),
     });
     await world.settle(wantedWith({ charts: [secretive] }));
     expect(world.logs.join()).toContain("<redacted Vault token>");

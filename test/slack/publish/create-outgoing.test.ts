@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { startSlackStandIn, type SlackStandIn } from "../../../src/demo/slack/stand-in.ts";
 import { silentLogger } from "../../../src/lib/logger.ts";
 import { Secret } from "../../../src/lib/secret.ts";
-import { say } from "../../../src/slack/draw/content.ts";
+import { say } from "../../../src/slack/render/content.ts";
 import { silentObserver } from "../../../src/slack/observer.ts";
 import type { Outgoing } from "../../../src/slack/outgoing.ts";
 import { createOutgoing, type OutgoingOptions } from "../../../src/slack/publish/create-outgoing.ts";

@@ -8,7 +8,7 @@ import { createMemoryStore } from "../../../src/runs/store/sqlite/open.ts";
 import type { Outgoing } from "../../../src/slack/outgoing.ts";
 import { createOutgoing } from "../../../src/slack/publish/create-outgoing.ts";
 import { createPublisher, type Publisher, type PublisherOptions } from "../../../src/slack/publish/publisher.ts";
-import { approversWithIds } from "../draw/draw.ts";
+import { approversWithIds } from "../render/render.ts";
 import { memoryAlerts, memoryMessages, memoryRuns, USERS } from "../memory.ts";
 import { runbook, T0 } from "../timeline.ts";
 import { virtualTime, type VirtualTime } from "../virtual-time.ts";

@@ -6,9 +6,9 @@ import { silentLogger } from "../../../src/lib/logger.ts";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import { KEYS } from "../../../src/slack/ids.ts";
 import { fitted } from "../../../src/slack/publish/create-outgoing.ts";
-import { drawRun } from "../../../src/slack/publish/plan-run.ts";
+import { renderRun } from "../../../src/slack/publish/plan-run.ts";
 import type { Publisher } from "../../../src/slack/publish/publisher.ts";
-import { approversWithIds } from "../draw/draw.ts";
+import { approversWithIds } from "../render/render.ts";
 import {
   alertGroup,
   alice,
@@ -167,7 +167,7 @@ async function wantedOf(world: Press, id: string) {
   if (loaded === undefined) return [];
   const { clock } = world.time;
   const records = new Map((await world.messages.list(KEYS.run(id))).map((record) => [record.key, record]));
-  const drawing = {
+  const rendering = {
     externalUrl: "https://sealwatch.example",
     steps: "classic" as const,
     approversOf: async () => approversWithIds("U0BOB"),
@@ -177,7 +177,7 @@ async function wantedOf(world: Press, id: string) {
     clock,
     logger: silentLogger,
   };
-  return (await drawRun(drawing, loaded, records)).messages;
+  return (await renderRun(rendering, loaded, records)).messages;
 }
 
 describe("publishers that crash, lose their lock and meet every fault of slack", () => {

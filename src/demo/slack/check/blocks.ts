@@ -1,6 +1,6 @@
 /*
- * What Slack checks in the blocks and elements that sealwatch sends. Any other kind or field is refused, even if
- * Slack would accept it: to send a new one, add it here, to the page (page/blocks.js) and to src/slack/draw/limits.ts.
+ * Slack's validation of the blocks and elements that sealwatch sends. Any other kind or field is refused, even if Slack
+ * would accept it: to send a new one, add it here, to the page (page/blocks.js) and to src/slack/render/limits.ts.
  */
 import { LIMITS } from "../limits.ts";
 import { isPart, listAt, type Part } from "../part.ts";

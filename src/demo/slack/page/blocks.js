@@ -1,16 +1,16 @@
 /* Block Kit as DOM nodes, for messages, modals and Home: the kinds that check/blocks.ts accepts. */
 import { element, icon } from "./dom.js";
-import { drawElement } from "./elements.js";
-import { drawInputBlock } from "./inputs.js";
-import { drawText, plainText } from "./mrkdwn.js";
+import { renderElement } from "./elements.js";
+import { renderInputBlock } from "./inputs.js";
+import { renderText, plainText } from "./mrkdwn.js";
 
 /** `context` has `names`, `state`, `act(what)`, `suggest(part, typed)` and, in modals, `errors` by block id. */
-export function drawBlocks(blocks, context) {
+export function renderBlocks(blocks, context) {
   const out = document.createDocumentFragment();
   for (const [index, block] of blocks.entries()) {
     const chosen = context.state?.[block.block_id ?? `auto${index}`];
-    const draw = BLOCKS[block.type];
-    out.append(draw ? draw(block, { ...context, chosen }) : element("p", "unknown", `(${block.type})`));
+    const render = BLOCKS[block.type];
+    out.append(render ? render(block, { ...context, chosen }) : element("p", "unknown", `(${block.type})`));
   }
   return out;
 }
@@ -19,19 +19,19 @@ const BLOCKS = {
   header: (block) => element("h3", "block-header", plainText(block.text.text)),
   divider: () => element("hr", ""),
   section: (block, context) => {
-    const content = element("div", "section-words", element("div", "text", drawText(block.text, context.names)));
-    const accessory = block.accessory ? [element("div", "accessory", drawElement(block.accessory, context))] : [];
+    const content = element("div", "section-words", element("div", "text", renderText(block.text, context.names)));
+    const accessory = block.accessory ? [element("div", "accessory", renderElement(block.accessory, context))] : [];
     return element("div", "section", content, accessory);
   },
   context: (block, context) => {
-    const parts = block.elements.map((part) => element("span", "", drawText(part, context.names)));
+    const parts = block.elements.map((part) => element("span", "", renderText(part, context.names)));
     return element("div", "context", parts);
   },
   actions: (block, context) => {
-    const parts = block.elements.map((part) => drawElement(part, context));
+    const parts = block.elements.map((part) => renderElement(part, context));
     return element("div", "actions", parts);
   },
-  input: drawInputBlock,
+  input: renderInputBlock,
   image,
   plan,
 };

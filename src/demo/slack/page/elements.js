@@ -1,10 +1,10 @@
 /* Buttons and selects in messages, modals and Home. */
 import { button, element } from "./dom.js";
-import { drawText, plainText } from "./mrkdwn.js";
+import { renderText, plainText } from "./mrkdwn.js";
 import { searchNode } from "./search.js";
 
 /** Outside an input block, a select acts as soon as an option is chosen. */
-export function drawElement(part, context) {
+export function renderElement(part, context) {
   if (part.type === "button") return buttonNode(part, context);
   const choose = (value) => context.act({ act: "select", actionId: part.action_id, value });
   if (part.type === "external_select") return searchNode(part, context, choose);
@@ -30,7 +30,7 @@ function showConfirmation({ title, text, confirm, deny, style }, context, then) 
     "div",
     "modal confirm",
     element("h2", "", plainText(title.text)),
-    element("div", "modal-body text", drawText(text, context.names)),
+    element("div", "modal-body text", renderText(text, context.names)),
     element("div", "modal-buttons", button("button", plainText(deny.text), close), yes),
   );
   dialog.role = "alertdialog";

@@ -4,11 +4,11 @@ import { selectNode } from "./elements.js";
 import { optionText, plainText } from "./mrkdwn.js";
 import { searchNode } from "./search.js";
 
-export function drawInputBlock(block, context) {
+export function renderInputBlock(block, context) {
   const label = element("strong", "", block.label.text);
   if (block.optional) label.append(element("span", "optional", " (optional)"));
   const error = context.errors?.[block.block_id];
-  const node = element("div", error ? "input wrong" : "input", label, drawInput(block, context));
+  const node = element("div", error ? "input wrong" : "input", label, renderInput(block, context));
   if (error) node.append(element("span", "error", error));
   if (block.hint) node.append(element("span", "hint", plainText(block.hint.text)));
   return node;
@@ -34,7 +34,7 @@ function valueOf(input) {
   return input.readValue ? input.readValue() : input.value;
 }
 
-function drawInput(block, context) {
+function renderInput(block, context) {
   const { element: part } = block;
   const node = inputNode(part, context);
   node.dataset.blockId = block.block_id;

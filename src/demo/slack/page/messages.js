@@ -1,21 +1,21 @@
 /* Messages in a channel, in a thread and in direct messages. */
-import { drawBlocks } from "./blocks.js";
+import { renderBlocks } from "./blocks.js";
 import { avatar, button, clockTime, element } from "./dom.js";
 import { mrkdwn } from "./mrkdwn.js";
 
 const hidden = new Set();
 
-/** Draws messages in order, and stays scrolled to the end if it was. */
+/** Renders messages in order, and stays scrolled to the end if it was. */
 export function fill(place, messages, shell, inThread) {
   const atEnd = place.scrollHeight - place.scrollTop - place.clientHeight < 40;
   const shown = messages
     .filter((message) => !hidden.has(message.ts))
     .toSorted((left, right) => Number(left.ts) - Number(right.ts));
-  place.replaceChildren(...shown.map((message) => drawMessage(message, shell, inThread)));
+  place.replaceChildren(...shown.map((message) => renderMessage(message, shell, inThread)));
   if (atEnd) place.scrollTop = place.scrollHeight;
 }
 
-function drawMessage(message, shell, inThread) {
+function renderMessage(message, shell, inThread) {
   const isApp = message.userId === undefined || message.ephemeral;
   const name = isApp ? "sealwatch" : (shell.names()[message.userId] ?? message.userId);
   const node = element("article", message.ephemeral ? "message ephemeral" : "message", avatar(name, isApp));
@@ -37,14 +37,14 @@ function drawMessage(message, shell, inThread) {
 function onlyYou(message, shell) {
   const dismiss = button("link", "Dismiss", () => {
     hidden.add(message.ts);
-    shell.draw();
+    shell.render();
   });
   return element("div", "only", "Only visible to you ", dismiss);
 }
 
 function content(message, shell) {
   if (message.blocks.length === 0) return element("div", "text", mrkdwn(message.text, shell.names()));
-  return element("div", "blocks", drawBlocks(message.blocks, shell.contextOf(message.ts)));
+  return element("div", "blocks", renderBlocks(message.blocks, shell.contextOf(message.ts)));
 }
 
 function attached(message, shell) {

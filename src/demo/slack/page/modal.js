@@ -1,13 +1,13 @@
 /* The topmost modal of a person. */
-import { drawBlocks } from "./blocks.js";
+import { renderBlocks } from "./blocks.js";
 import { button, element } from "./dom.js";
 import { readValues, writeValues } from "./inputs.js";
 import { plainText } from "./mrkdwn.js";
 
 let shown;
 
-/** Draws a modal once for each version of its view, so that typing is not lost when something else changes. */
-export function drawModal(place, top, shell) {
+/** Renders a modal once for each version of its view, so that typing is not lost when something else changes. */
+export function renderModal(place, top, shell) {
   const version = top === undefined ? undefined : `${top.id} ${top.hash}`;
   if (version === shown) return;
   const typed = top !== undefined && shown?.startsWith(`${top.id} `) ? readValues(place) : {};
@@ -32,7 +32,7 @@ function modalNode(held, shell) {
     "form",
     "modal",
     head,
-    element("div", "modal-body", drawBlocks(view.blocks, context)),
+    element("div", "modal-body", renderBlocks(view.blocks, context)),
     ...(view.submit || view.close ? [buttons] : []),
   );
   form.role = "dialog";

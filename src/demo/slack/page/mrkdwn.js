@@ -5,7 +5,7 @@ import { sign } from "./signs.js";
 const TOKEN =
   /```([\s\S]*?)```|`([^`\n]+)`|<([^<>]+)>|:([a-z0-9_+-]+):|(?<![\w*])\*([^*\n]+)\*(?![\w*])|(?<![\w_])_([^_\n]+)_(?![\w_])|(?<![\w~])~([^~\n]+)~(?![\w~])/gu;
 
-export function drawText(part, names) {
+export function renderText(part, names) {
   return part.type === "mrkdwn" ? mrkdwn(part.text, names) : plainText(part.text);
 }
 

@@ -1,13 +1,13 @@
-/* The stand-in's page: reads the state after every change and redraws it. */
-import { drawBlocks } from "./blocks.js";
+/* The stand-in's page: reads the state after every change and re-renders it. */
+import { renderBlocks } from "./blocks.js";
 import { avatar, button, element } from "./dom.js";
 import { fill } from "./messages.js";
-import { drawModal } from "./modal.js";
+import { renderModal } from "./modal.js";
 import { createShell, here, remember } from "./shell.js";
 
 const byId = (id) => document.getElementById(id);
 const HINTS = ["/vault help", "/vault status", "/vault runbook", "/vault runs"];
-const shell = createShell({ draw, toast, openThread });
+const shell = createShell({ render, toast, openThread });
 
 let latestRequest = 0;
 
@@ -23,20 +23,20 @@ async function refresh() {
     return refresh();
   }
   if (here.channel !== "home" && !state.channels.some(({ id }) => id === here.channel)) here.channel = state.channel.id;
-  draw();
+  render();
 }
 
-function draw() {
+function render() {
   const { state } = here;
   byId("team").textContent = state.team;
   byId("bot-state").textContent = state.connected ? "sealwatch is connected" : "sealwatch is not connected";
   byId("bot-state").className = state.connected ? "connected" : "disconnected";
   byId("title").replaceChildren(...titleOf(state));
   document.body.classList.toggle("in-home", here.channel === "home");
-  drawSide();
-  drawMain();
-  drawThread();
-  drawModal(byId("modal-place"), state.views.at(-1), shell);
+  renderSidebar();
+  renderMain();
+  renderThread();
+  renderModal(byId("modal-place"), state.views.at(-1), shell);
 }
 
 function titleOf(state) {
@@ -45,7 +45,7 @@ function titleOf(state) {
   return channel.im ? [avatar("sealwatch", true), "sealwatch"] : [element("span", "hash", "#"), channel.name];
 }
 
-function drawSide() {
+function renderSidebar() {
   const { state } = here;
   const entry = (id, label, sign) => {
     const node = button(id === here.channel ? "place current" : "place", [sign, label], () => {
@@ -83,18 +83,18 @@ function goTo(channel) {
   here.thread = undefined;
   remember();
   document.body.classList.remove("side-open");
-  draw();
+  render();
   byId("channel").scrollTop = byId("channel").scrollHeight;
 }
 
-function drawMain() {
+function renderMain() {
   const { state } = here;
   const isHome = here.channel === "home";
   byId("home").hidden = !isHome;
   byId("channel").hidden = isHome;
   byId("composer").hidden = isHome;
   byId("hints").hidden = isHome;
-  if (isHome) return drawHome(state.home);
+  if (isHome) return renderHome(state.home);
   const me = state.users.find((user) => user.id === here.as);
   byId("line").placeholder = `Message or command as ${me.name}, for instance /vault status`;
   const inPlace = ({ channel }) => channel === here.channel;
@@ -105,15 +105,15 @@ function drawMain() {
 
 let homeShown;
 
-function drawHome(home) {
+function renderHome(home) {
   const version = home === null ? "none" : `${home.id} ${home.hash}`;
   if (version === homeShown) return;
   homeShown = version;
   const nothing = element("p", "hint", "sealwatch has published nothing here yet.");
-  byId("home").replaceChildren(home === null ? nothing : drawBlocks(home.view.blocks, shell.contextOf("home")));
+  byId("home").replaceChildren(home === null ? nothing : renderBlocks(home.view.blocks, shell.contextOf("home")));
 }
 
-function drawThread() {
+function renderThread() {
   const { messages, ephemerals } = here.state;
   const thread = messages.filter((message) => message.ts === here.thread || message.threadTs === here.thread);
   const isOpen = here.thread !== undefined && thread.length > 0;
@@ -127,7 +127,7 @@ function drawThread() {
 function openThread(root) {
   here.thread = root;
   remember();
-  drawThread();
+  renderThread();
   byId("replies").scrollTop = byId("replies").scrollHeight;
 }
 
@@ -166,7 +166,7 @@ byId("thread-composer").addEventListener("submit", (event) => {
 byId("close-thread").addEventListener("click", () => {
   here.thread = undefined;
   remember();
-  drawThread();
+  renderThread();
 });
 byId("open-side").addEventListener("click", () => document.body.classList.toggle("side-open"));
 for (const hint of HINTS)

@@ -2,7 +2,7 @@
 import { button, element } from "./dom.js";
 import { optionText, plainText } from "./mrkdwn.js";
 
-/** The options picked so far, by value, so that a choice can be restored when its modal is redrawn. */
+/** The options picked so far, by value, so that a choice can be restored when its modal is re-rendered. */
 const known = new Map();
 
 /** A field that requests options from the app while the person types. */

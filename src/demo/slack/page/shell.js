@@ -10,8 +10,8 @@ export const here = {
   state: undefined,
 };
 
-/** `draw` redraws the page; `toast` shows a short message. */
-export function createShell({ draw, toast, openThread }) {
+/** Takes callbacks that re-render the page, show a short message and open a thread. */
+export function createShell({ render, toast, openThread }) {
   const act = async (what) => {
     const response = await fetch("/page/act", {
       method: "POST",
@@ -37,7 +37,7 @@ export function createShell({ draw, toast, openThread }) {
   };
   return {
     act,
-    draw,
+    render,
     names,
     openThread,
     toast,

@@ -76,7 +76,7 @@ describeWith(["chromium"], "the stand-in's page in a browser", () => {
     return { page, complaints };
   }
 
-  it.each(SIZES)("draws every block on $name, and nothing is wider than the screen", async (size) => {
+  it.each(SIZES)("renders every block on $name, and nothing is wider than the screen", async (size) => {
     await using slack = await openStandIn({ clock: { now: () => Date.now() } });
     await call(slack, "chat.postMessage", { channel: "C1", text: "x", blocks: FULL });
     const { page, complaints } = await openPage(slack, "", size);

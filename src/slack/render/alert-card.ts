@@ -1,0 +1,312 @@
+import { alertText, isInfo, valuesOf } from "../../alerting/records/read-alerts.ts";
+import { mutingOf, type GroupSilences, type Muting } from "../../alerting/records/silences.ts";
+import { formatDuration } from "../../lib/duration.ts";
+import { REOPEN_RUNBOOK } from "../../runs/engine/sealed-outcome.ts";
+import type { AlertFact, Incident } from "../../runs/runner/ports.ts";
+import { ACTIONS, KEYS } from "../ids.ts";
+import {
+  buttons,
+  context,
+  header,
+  say,
+  section,
+  type Block,
+  type Button,
+  type Content,
+  type Wanted,
+} from "./content.ts";
+import { bold, code, line, link, time } from "./mrkdwn.ts";
+import { pageOf } from "./run-card.ts";
+import { describeRunStatus, type AnyRun } from "./run-status.ts";
+import { mutingBlocks } from "./silences.ts";
+
+const SHOWN_NODES = 6;
+const SHOWN_ALERTS = 4;
+export const SHOWN_RUNS = 5;
+const SHOWN_RUNBOOKS = 3;
+const SHOWN_PAGES = 3;
+const SUMMARY = 400;
+const DESCRIPTION = 1000;
+
+/** This runbook has no steps for any one alert, so the card must say the alert's own next step. */
+const GENERAL_RUNBOOK = "diagnose";
+
+type OfferedRunbook = {
+  readonly id: string;
+  readonly title: string;
+  /** True if the alert's labels do not supply all of its inputs, so that the button opens a form. */
+  readonly needsInputs?: boolean;
+};
+
+export type AlertCard = {
+  readonly group: Incident;
+  /** The group's short id, which the buttons carry. */
+  readonly id: string;
+  /** The runbook for this alert, if any. */
+  readonly runbook: OfferedRunbook | undefined;
+  /** Other runbooks that also list the alert. */
+  readonly others?: readonly OfferedRunbook[];
+  /** Set if the alert has a runbook that cannot be started: why, as mrkdwn. */
+  readonly broken?: string | undefined;
+  /** What people are doing to its cluster on purpose. */
+  readonly notices?: readonly string[];
+  /** A seal on purpose explains every firing alert, so the reopening replaces their runbooks. */
+  readonly reopens?: boolean;
+  /** Runs of this group, newest first. */
+  readonly runs: readonly AnyRun[];
+  /** Undefined if silences cannot be made from Slack. */
+  readonly silences?: GroupSilences | undefined;
+  readonly externalUrl: string;
+};
+
+/** An alert group's card and, once it is resolved, the reply in its thread that says so. */
+export function alertMessages(card: AlertCard): readonly Wanted[] {
+  const mode = card.group.status === "resolved" ? "resolved" : "live";
+  const reply = alertResolved(card);
+  const rendered: Wanted = {
+    ...alertCard(card),
+    key: KEYS.alertCard(card.id, card.group.incidentAt),
+    mode,
+    urgent: true,
+  };
+  return reply === undefined ? [rendered] : [rendered, reply];
+}
+
+export function alertCard(card: AlertCard): Content {
+  const { group, notices = [] } = card;
+  const resolved = group.status === "resolved";
+  const muting = mutingOf(group, card.silences);
+  const state = stateOf(group, muting);
+  const blocks: readonly Block[] = [
+    header(alertNames(group)),
+    ...notices.slice(0, SHOWN_ALERTS).map((text) => section(`:mega: *${line(text, SUMMARY)}*`)),
+    section(`${describeState(group, state, muting)}\n${where(group)}`),
+    ...nodeBlocks(group, muting),
+    ...descriptions(card).map(section),
+    ...mutingBlocks(muting),
+    ...doubts(group).map(section),
+    ...card.runs.slice(0, SHOWN_RUNS).map((run) => runLine(run, card.externalUrl)),
+    context(
+      isUnattended(card, muting) ? ":zzz: nobody is on it yet" : undefined,
+      describeSource(group),
+      ...links(card),
+      card.runbook === undefined && card.broken === undefined
+        ? "there is no runbook for this alert; see `/vault runbook`"
+        : undefined,
+    ),
+    ...(resolved || card.broken === undefined ? [] : [section(`:warning: ${card.broken}`)]),
+    ...(resolved || card.runbook === undefined ? [] : openButtons(card, card.runbook)),
+    ...silenceButton(card, state),
+  ];
+  return { text: alertCardText(group, state), blocks };
+}
+
+function describeSource({ alerts }: Incident): string | undefined {
+  if (alerts.every(({ own }) => own === undefined)) return undefined;
+  return `reported by sealwatch${alerts.some(({ own }) => own?.isJoined === true) ? " and Alertmanager" : ""}`;
+}
+
+function isUnattended({ group, runbook, runs, notices = [] }: AlertCard, muting: Muting): boolean {
+  if (notices.length > 0) return false;
+  const isPressing = group.status === "firing" && !isInfo(group) && stateOf(group, muting) !== "Silenced";
+  return isPressing && runbook !== undefined && !runs.some(({ status }) => status === "open");
+}
+
+function silenceButton({ group, id, silences }: AlertCard, state: State): readonly Block[] {
+  if (silences === undefined || group.status === "resolved" || state === "Silenced") return [];
+  return [buttons({ action: ACTIONS.silence, text: "Silence…", value: `alert:${id}` })];
+}
+
+type State = "Firing" | "Silenced" | "May still fire" | "Resolved";
+
+/** Alertmanager leaves silenced alerts out of its notifications, so it calls a group resolved while one of them fires. */
+function stateOf(group: Incident, { silenced, unknown }: Muting): State {
+  const firing = group.alerts.filter(({ status }) => status === "firing").map(({ fingerprint }) => fingerprint);
+  if (firing.some((fingerprint) => !unknown.has(fingerprint))) return "Firing";
+  if (firing.length > 0 && firing.every((fingerprint) => silenced.has(fingerprint))) return "Silenced";
+  if (unknown.size > 0) return "May still fire";
+  if (group.status === "resolved") return "Resolved";
+  return isUnknown(group) ? "May still fire" : "Firing";
+}
+
+export function firingSign(group: Incident): string {
+  return isInfo(group) ? ":information_source:" : ":rotating_light:";
+}
+
+/** The group in one line of mrkdwn. */
+export function alertCardText(group: Incident, state = stateOf(group, mutingOf(group))): string {
+  return `${state}: ${line(alertNames(group))} ${where(group)}`;
+}
+
+/** True if all listed alerts are resolved but Alertmanager cut off others, which may still be firing. */
+function isUnknown({ alerts, notShown = 0 }: Incident): boolean {
+  return notShown > 0 && firingOf(alerts) === 0;
+}
+
+function doubts({ notShown = 0, lateFiringAt }: Incident): readonly string[] {
+  const more = notShown === 1 ? "1 more alert is" : `${notShown} more alerts are`;
+  const cutOff = `:scissors: ${more} not shown and may be firing: Alertmanager's \`max_alerts\` truncated the group.`;
+  const late =
+    ":grey_question: A firing notification arrived right after the alert was resolved, and was treated as a late one.";
+  const said = [...(notShown > 0 ? [cutOff] : []), ...(lateFiringAt === undefined ? [] : [late])];
+  return said.map((text) => `${text} \`/vault status\` shows the cluster's current state.`);
+}
+
+export function alertNames({ alerts }: Incident): string {
+  const found = [...new Set(alerts.map(({ labels }) => alertText(labels, "alertname") ?? "Alert without a name"))];
+  return found.length === 0 ? "Alert" : found.join(", ");
+}
+
+function describeState(group: Incident, state: State, { unknown }: Muting): string {
+  const { alerts, startsAt, receivedAt } = group;
+  const firing = firingOf(alerts);
+  if (state === "Silenced" || state === "May still fire") {
+    const last = firing === 0 ? "the alerts shown are resolved" : `last reported ${time(receivedAt)}`;
+    return `:grey_question: *May still fire*: began ${time(startsAt)}, ${last}`;
+  }
+  const muted = firingOf(alerts.filter(({ fingerprint }) => unknown.has(fingerprint)));
+  const unreported = muted === 0 ? "" : `, ${muted} not reported`;
+  const counts =
+    alerts.length < 2 ? "" : ` · ${firing - muted} firing${unreported}, ${alerts.length - firing} resolved`;
+  const calm = isInfo(group) ? " · not urgent" : "";
+  if (state === "Firing") return `${firingSign(group)} *Firing* since ${time(startsAt)}${counts}${calm}`;
+  const lasted = receivedAt > startsAt ? ` after ${formatDuration(receivedAt - startsAt)}` : "";
+  return `:white_check_mark: *Resolved* ${time(receivedAt)}${lasted}`;
+}
+
+/** One row per button, because Slack refuses the same action id twice in a row. */
+export function openButtons(card: AlertCard, runbook: OfferedRunbook): readonly Block[] {
+  const value = `alert:${card.id}`;
+  if (card.reopens === true)
+    return [buttons({ action: ACTIONS.openRunbookForm, text: "Reopen…", value: `${value}:${REOPEN_RUNBOOK}` })];
+  const needsInputs = runbook.needsInputs === true;
+  const action = needsInputs ? ACTIONS.openRunbookForm : ACTIONS.openRunbook;
+  const text = `Open runbook: ${runbook.title}${needsInputs ? "…" : ""}`;
+  const others = (card.others ?? []).slice(0, SHOWN_RUNBOOKS).map((other): Button => ({
+    action: ACTIONS.openRunbookForm,
+    text: `${other.title}…`,
+    value: `${value}:${other.id}`,
+  }));
+  const style = isInfo(card.group) ? {} : ({ style: "primary" } as const);
+  return [buttons({ action, text, value, ...style }), ...others.map((button) => buttons(button))];
+}
+
+const WHERE: readonly (readonly [label: string, word: string])[] = [
+  ["severity", "severity"],
+  ["vault_cluster", "cluster"],
+  ["vault_node", "node"],
+  ["mount", "mount"],
+];
+
+export function where(group: Incident): string {
+  const parts = WHERE.map(([label, noun]) => [noun, valuesOf(group, label)] as const).filter(
+    ([, values]) => values.length > 0,
+  );
+  return parts
+    .map(([noun, values]) => {
+      const more = values.length > 10 ? ` and ${values.length - 10} more` : "";
+      return `${noun} ${values
+        .slice(0, 10)
+        .map((value) => code(value, 60))
+        .join(" ")}${more}`;
+    })
+    .join(" · ");
+}
+
+/** Groups the alerts by node; nodes with more firing alerts come first. */
+function nodeBlocks(group: Incident, muting: Muting): readonly Block[] {
+  const alerts = group.alerts.map((alert) => ({ ...alert, sign: signOf(alert, group, muting) }));
+  const nodes = [...Map.groupBy(alerts, ({ labels }) => alertText(labels, "vault_node"))].toSorted(
+    ([, left], [, right]) => firingOf(right) - firingOf(left),
+  );
+  const texts = nodes.slice(0, SHOWN_NODES).map(([node, held]) => nodeText(node, held, nodes.length > 1));
+  const hidden = nodes.slice(SHOWN_NODES).reduce((sum, [, held]) => sum + held.length, 0);
+  return [
+    ...texts.map(section),
+    ...(hidden > 0 ? [section(`_and ${hidden} more on ${nodes.length - SHOWN_NODES} other nodes_`)] : []),
+  ];
+}
+
+type SignedAlert = AlertFact & { readonly sign: string };
+
+function signOf({ status, fingerprint }: AlertFact, group: Incident, { silenced, unknown }: Muting): string {
+  if (status === "resolved") return ":white_check_mark:";
+  if (unknown.has(fingerprint)) return silenced.has(fingerprint) ? ":no_bell:" : ":grey_question:";
+  return isInfo(group) ? ":large_blue_circle:" : ":red_circle:";
+}
+
+function firingOf(alerts: readonly AlertFact[]): number {
+  return alerts.filter(({ status }) => status === "firing").length;
+}
+
+function nodeText(node: string | undefined, alerts: readonly SignedAlert[], named: boolean): string {
+  const sorted = alerts.toSorted((left, right) => firingOf([right]) - firingOf([left]));
+  const lines = sorted.slice(0, SHOWN_ALERTS).map(alertLine);
+  const more = alerts.length - lines.length;
+  const title = named ? [node === undefined ? "*not specific to a node*" : bold(node)] : [];
+  return [...title, ...lines, ...(more > 0 ? [`_and ${more} more_`] : [])].join("\n");
+}
+
+/** One description for each name of a firing alert; that of the first node stands for the others. */
+function descriptions({ group, runbook }: AlertCard): readonly string[] {
+  if (runbook?.id !== GENERAL_RUNBOOK) return [];
+  const firing = group.alerts.filter(
+    ({ status, annotations }) => status === "firing" && alertText(annotations, "summary") !== undefined,
+  );
+  const byName = Map.groupBy(firing, ({ labels }) => alertText(labels, "alertname"));
+  return [...byName.values()]
+    .flatMap(([first]) => alertText(first?.annotations ?? {}, "description") ?? [])
+    .slice(0, SHOWN_ALERTS)
+    .map((description) => line(description, DESCRIPTION));
+}
+
+function alertLine({ sign, annotations, labels }: SignedAlert): string {
+  const [annotation] = ["summary", "description", "message"].flatMap((name) => alertText(annotations, name) ?? []);
+  const said = annotation ?? alertText(labels, "alertname") ?? "Alert without a name";
+  return `${sign} ${line(said, SUMMARY)}`;
+}
+
+/**
+ * Links the alerts' `runbook_url`s, those of firing alerts first. If there are several, a link that belongs to one node
+ * names it. A link to another host shows that host, because an alert rule can point anywhere.
+ */
+function links({ group, externalUrl }: AlertCard): readonly string[] {
+  const sorted = group.alerts.toSorted((left, right) => firingOf([right]) - firingOf([left]));
+  const pages = Map.groupBy(sorted, ({ annotations }) => alertText(annotations, "runbook_url"));
+  pages.delete(undefined);
+  const all = [...pages].flatMap(([page, alerts]) => {
+    const [node, ...more] = valuesOf({ ...group, alerts }, "vault_node");
+    const host = hostOf(page);
+    const whose = pages.size > 1 && node !== undefined && more.length === 0 ? ` for ${node}` : "";
+    return link(page, `Runbook page${host === hostOf(externalUrl) ? "" : ` (${host})`}${whose}`) ?? [];
+  });
+  return all.slice(0, SHOWN_PAGES);
+}
+
+function hostOf(address: string | undefined): string | undefined {
+  return address !== undefined && URL.canParse(address) ? new URL(address).host : undefined;
+}
+
+export function runLine(run: AnyRun, externalUrl: string): Block {
+  const who = run.status === "open" ? `${bold(run.assignee.name)} is on it` : `by ${bold(run.startedBy.name)}`;
+  return context(
+    `:book: ${line(run.runbook.title)}: ${describeRunStatus(run)}`,
+    who,
+    link(pageOf(run, externalUrl), "web"),
+  );
+}
+
+/** An alert that fired no longer than this, and has no run, gets no reply: only its card changes. */
+const BRIEF_ALERT_MS = 60_000;
+
+/** The reply that says that the alert is resolved. Undefined while it may fire, or if it was too brief or only info. */
+export function alertResolved({ group, id, runs, silences }: AlertCard): Wanted | undefined {
+  const lasted = group.receivedAt - group.startsAt;
+  if (group.status !== "resolved" || mutingOf(group, silences).unknown.size > 0) return undefined;
+  if (runs.length === 0 && (lasted <= BRIEF_ALERT_MS || isInfo(group))) return undefined;
+  const after = lasted > 0 ? ` after ${formatDuration(lasted)}` : "";
+  const open = runs.filter(({ status }) => status === "open");
+  const still = open.map((run) => `\n:book: ${line(run.runbook.title)} is still open: ${describeRunStatus(run)}`);
+  const text = `:white_check_mark: *Resolved*${after}: ${line(alertNames(group))}${still.slice(0, 3).join("")}`;
+  return { key: KEYS.alertResolved(id, group.startsAt), mode: "once", urgent: true, ...say(text) };
+}

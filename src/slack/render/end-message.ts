@@ -1,0 +1,39 @@
+import type { FinishedRun, StepRecord } from "../../runs/engine/run.ts";
+import { outcomeOf, screenOf } from "../../runs/screen/screen.ts";
+import { ACTIONS, KEYS, writeValue } from "../ids.ts";
+import { chartsOfRemarks, remarkBlocks } from "./carried-remarks.ts";
+import { buttons, context, section, type Wanted } from "./content.ts";
+import { code, line } from "./mrkdwn.ts";
+import { detailsButton, offerButtons } from "./run-buttons.ts";
+import type { RunContext } from "./run-context.ts";
+import { formatModePrefix, outcomeSign, took } from "./run-status.ts";
+import { runLine, runText } from "./runbook-text.ts";
+
+/** How a run ended, and the head of its hash chain to compare with `sealwatch run verify`. */
+export function endMessage(
+  run: FinishedRun,
+  head: string,
+  runContext: RunContext,
+  remarks: readonly StepRecord[],
+): Wanted {
+  const title = `${outcomeSign(run)}: ${runLine(run, outcomeOf(run).text, 800)}`;
+  const postmortem = { action: ACTIONS.postmortem, text: "Draft the post-mortem", value: writeValue(run.id, "") };
+  return {
+    key: KEYS.end(run.id),
+    mode: "once",
+    urgent: true,
+    broadcast: (run.result === "failed" && !run.dryRun) || run.result === "aborted",
+    text: `${formatModePrefix(run)}${line(run.runbook.title)} on ${line(run.cluster, 100)}: ${title}`,
+    blocks: [
+      section(`${outcomeSign(run)}: ${runText(run, outcomeOf(run).text)}`),
+      ...remarkBlocks(run, remarks),
+      buttons(
+        ...offerButtons(run, screenOf(run, runContext).offers),
+        detailsButton(run),
+        ...(run.dryRun ? [] : [postmortem]),
+      ),
+      context(`after ${took(run)}`, `chain head ${code(`sha256:${head}`)}`),
+    ],
+    ...chartsOfRemarks(run, remarks),
+  };
+}

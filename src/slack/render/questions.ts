@@ -1,0 +1,242 @@
+import { exhaustive } from "../../lib/exhaustive.ts";
+import type { Failure } from "../../lib/failure.ts";
+import { briefingOf } from "../../runs/engine/briefing.ts";
+import { guardOf, isWithdrawn } from "../../runs/engine/guard.ts";
+import { printedNow } from "../../runs/engine/printed.ts";
+import type { Asking, LockHolder, Manual, OpenRun, Phase, Unknown } from "../../runs/engine/run.ts";
+import { taskAnnotations } from "../../runs/engine/stored-annotations.ts";
+import { viewRun, type RunChoice } from "../../runs/engine/view.ts";
+import { currentTitle, taskOf } from "../../runs/screen/request.ts";
+import { screenOf } from "../../runs/screen/screen.ts";
+import { ACTIONS, KEYS, writeValue, type OpenKind } from "../ids.ts";
+import { buttons, context, section, type Block, type Content, type Wanted } from "./content.ts";
+import { isAwaitingApproval, describeShortage } from "./gate.ts";
+import { code, codeBlock, escape, line, mentions, time } from "./mrkdwn.ts";
+import { printedBlocks } from "./printed.ts";
+import type { Question } from "./reminders.ts";
+import { blockerBlocks, changeButtons, choiceButtons, offerButtons } from "./run-buttons.ts";
+import type { RunContext } from "./run-context.ts";
+import { stepTitle } from "./run-status.ts";
+import { runText } from "./runbook-text.ts";
+
+/** `question` is set if the message gets a reminder when it is not answered. */
+type PromptMessage = { readonly message: Wanted; readonly question: Question | undefined };
+
+/** The message for what the run is waiting for a person to do, if anything. Gates have their own message. */
+// oxlint-disable-next-line complexity -- one case a phase
+export function renderCurrentPrompt(run: OpenRun, runContext: RunContext): PromptMessage | undefined {
+  const { phase } = run;
+  // A run that is being aborted asks no more questions.
+  if (run.cancelling !== undefined) return undefined;
+  const mention = [...new Set([mentionAssignee(run, runContext), ...mentionKeyHolders(run, runContext)])]
+    .join(" ")
+    .trim();
+  const toPrompt = (kind: PromptKind, which: string, content: Content): PromptMessage =>
+    buildPrompt({ run, kind, which, mention }, { ...content, blocks: [...content.blocks, choices(run, runContext)] });
+  switch (phase.name) {
+    case "manual": {
+      const { message, question } = toPrompt("manual", attemptOf(run, phase.step), manualMessage(run, phase, mention));
+      return { message: { ...message, urgent: isWithdrawn(phase) }, question };
+    }
+    case "stuck":
+      return toPrompt("stuck", attemptOf(run, phase.step), stuckMessage(run, phase.step, phase.failure, mention));
+    case "unknown":
+      return toPrompt("unknown", phase.attempt.id, unknownMessage(run, phase, mention));
+    case "asking":
+      return toPrompt("asking", attemptOf(run, phase.step), askMessage(run, phase, mention));
+    case "held":
+      return toPrompt("held", `${attemptOf(run, phase.step)}.${run.gates.length}`, heldMessage(run, phase, mention));
+    case "locking": {
+      if (phase.heldBy === undefined) return undefined;
+      // No reminder: it waits for another run, not for a person.
+      const { message } = toPrompt(
+        "locked",
+        phase.heldBy.runId,
+        lockedMessage(run, phase.step, phase.heldBy, runContext),
+      );
+      return { message, question: undefined };
+    }
+    case "between":
+    case "checking":
+    case "waiting":
+    case "planning":
+    case "gate":
+    case "rechecking":
+    case "attempted":
+    case "probing":
+      return undefined;
+    default:
+      return exhaustive(phase);
+  }
+}
+
+/** The open request without mention and buttons, for a person who asks about the run. */
+export function requestBlocks(run: OpenRun): readonly Block[] {
+  const { phase } = run;
+  if (run.cancelling !== undefined) return [];
+  if (phase.name === "manual") return manualMessage(run, phase, "").blocks;
+  if (phase.name === "asking") return askMessage(run, phase, "").blocks;
+  if (phase.name === "unknown") return unknownMessage(run, phase, "").blocks;
+  return phase.name === "stuck" ? stuckMessage(run, phase.step, phase.failure, "").blocks : [];
+}
+
+export function gateQuestions(run: OpenRun, { approversOf }: RunContext): readonly Question[] {
+  return run.gates
+    .filter((record) => isAwaitingApproval(run, record))
+    .map(({ gate }) => ({
+      key: KEYS.gate(run.id, gate.id),
+      asks: `*approval needed:* ${line(stepTitle(run, gate.step))}`,
+      mention: mentions(approversOf(run, gate).all),
+      shortage: describeShortage(gate, approversOf(run, gate)),
+      expiresAt: gate.expiresAt,
+    }));
+}
+
+type PromptKind = Exclude<OpenKind, "calling">;
+type QuestionParts = {
+  readonly run: OpenRun;
+  readonly kind: PromptKind;
+  readonly which: string;
+  readonly mention: string;
+};
+
+const KIND_LABELS: Readonly<Record<PromptKind, string>> = {
+  manual: "*manual step:*",
+  stuck: "*a step failed and needs a decision:*",
+  unknown: "*did it happen?*",
+  asking: "*a question:*",
+  locked: "*the cluster is locked:*",
+  held: "*held back, the alert is resolved:*",
+};
+
+function buildPrompt({ run, kind, which, mention }: QuestionParts, content: Content): PromptMessage {
+  const step = stepOf(run.phase);
+  const key = KEYS.open(run.id, kind, step, which);
+  const asks = `${KIND_LABELS[kind]} ${line(currentTitle(run))}`;
+  return { message: { key, mode: "open", urgent: true, ...content }, question: { key, asks, mention } };
+}
+
+function stepOf(phase: Phase): string {
+  return "step" in phase ? phase.step : "";
+}
+
+/** Mentions the person in charge. A person who is not in the configuration has the id `slack:<member id>`. */
+function mentionAssignee({ assignee, startedBy, origin }: OpenRun, { memberOf }: RunContext): string {
+  if (origin.mention !== undefined && assignee.id === startedBy.id) return mentions(origin.mention);
+  const unlisted = /^slack:(?<member>.+)$/u.exec(assignee.id)?.groups?.["member"];
+  const member = memberOf?.(assignee) ?? unlisted;
+  return member === undefined ? "" : mentions([member]);
+}
+
+/** Those who are listed under `access.people` with a Slack id. A withdrawn task has no commands, and wakes none. */
+function mentionKeyHolders(run: OpenRun, { memberOf }: RunContext): readonly string[] {
+  const { phase, site } = run;
+  if (phase.name !== "manual" || !taskAnnotations(run, phase.step).keyHolders) return [];
+  return (site?.keyHolders ?? [])
+    .flatMap((id) => memberOf?.({ id, name: id }) ?? [])
+    .map((member) => mentions([member]));
+}
+
+function attemptOf(run: OpenRun, step: string): string {
+  const attempt = String(run.steps.find((record) => record.id === step)?.attempts ?? 1);
+  // An edit notifies nobody, so an instruction that is withdrawn or comes back gets a new message.
+  const revision = guardOf(run.phase)?.revision ?? 0;
+  return revision > 1 ? `${attempt}.${revision}` : attempt;
+}
+
+/** The mentions (mrkdwn) in front of a question; empty if the person's Slack id is unknown. */
+type Mention = string;
+
+function manualMessage(run: OpenRun, phase: Manual, mention: Mention): Content {
+  const title = head(mention, `${isWithdrawn(phase) ? ":no_entry:" : ":wrench:"} *${line(currentTitle(run))}*`);
+  const task = taskOf(run, phase);
+  const text = section(runText(run, task.text, phase.step));
+  const commands = task.commands.map((command) => section(codeBlock(command)));
+  const small = [task.secretWarning, task.ending].filter((each) => each !== undefined);
+  const blocks: Block[] = [
+    section(title),
+    ...(task.textLeads ? [text, ...commands] : [...commands, text]),
+    ...(phase.progress === undefined
+      ? []
+      : [section(`:hourglass_flowing_sand: ${runText(run, phase.progress, phase.step)}`)]),
+    ...(small.length === 0 ? [] : [context(small.join(" "))]),
+  ];
+  return { text: title, blocks };
+}
+
+function stuckMessage(run: OpenRun, step: string, failure: Failure, mention: Mention): Content {
+  const title = head(mention, `:raised_hand: *Failed:* ${line(stepTitle(run, step))}`);
+  const blocks: Block[] = [
+    section(`${title}\n${escape(failure.message)}`),
+    ...printedBlocks(printedNow(run)),
+    context(failure.retryable ? "trying again may help" : "trying again is unlikely to help until something changes"),
+  ];
+  return { text: `${title}: ${line(failure.message)}`, blocks };
+}
+
+/** A call whose outcome is unknown. sealwatch never repeats it by itself. */
+function unknownMessage(run: OpenRun, phase: Unknown, mention: Mention): Content {
+  const title = head(mention, `:question: *Did it happen?* ${line(stepTitle(run, phase.step))}`);
+  const printed = printedNow(run);
+  const sent = phase.output === undefined && printed === undefined ? "may have been sent" : "was sent";
+  const blocks: Block[] = [
+    section(
+      `${title}\n${code(phase.plan.explain.call)} ${sent} ${time(phase.attempt.at)}, but sealwatch cannot tell whether it took effect.`,
+    ),
+    ...printedBlocks(printed),
+    section(`*Evidence*\n${escape(phase.evidence)}\n*What would prove it*\n${escape(phase.plan.explain.proof)}`),
+    context("check the cluster yourself first: trying again needs a new approval and repeats the call"),
+  ];
+  return { text: title, blocks };
+}
+
+function askMessage(run: OpenRun, { step, text }: Asking, mention: Mention): Content {
+  const title = head(mention, `:speech_balloon: *${line(currentTitle(run))}*`);
+  const blocks: Block[] = [section(`${title}\n${runText(run, text, step)}`)];
+  return { text: title, blocks };
+}
+
+/** Another run holds the cluster's lock. */
+function lockedMessage(run: OpenRun, step: string, { runId, since }: LockHolder, runContext: RunContext): Content {
+  const title = head(
+    mentionAssignee(run, runContext),
+    `:no_entry_sign: *The cluster is locked:* ${line(stepTitle(run, step))}`,
+  );
+  const blocks: Block[] = [
+    section(`${title}\nRun ${code(runId)} has held the lock on ${code(run.cluster)} since ${time(since)}.`),
+    ...blockerBlocks(run, runContext),
+  ];
+  return { text: title, blocks };
+}
+
+/** A call that is held back because the alert is resolved. */
+function heldMessage(run: OpenRun, phase: Extract<Phase, { name: "held" }>, mention: Mention): Content {
+  const title = head(mention, `:double_vertical_bar: *Held back:* ${line(stepTitle(run, phase.step))}`);
+  const blocks: Block[] = [
+    section(`${title}\nThe alert is resolved, so ${code(phase.call.name)} is on hold.`),
+    context("the run continues if the alert fires again or you re-open it here; otherwise abort it"),
+  ];
+  return { text: title, blocks };
+}
+
+function head(mention: Mention, title: string): string {
+  return `${mention} ${title}`.trim();
+}
+
+/** The same choices as in the terminal. While all goes well, Abort is on the card only. */
+function choices(run: OpenRun, runContext: RunContext): Block {
+  const { name } = run.phase;
+  const offered = viewRun(run).choices.filter(
+    (choice) => choice !== "abort" || (name !== "manual" && name !== "asking"),
+  );
+  const isExit = (choice: RunChoice): boolean => choice === "skip" || choice === "abort";
+  const { help, rollback } = briefingOf(run, stepOf(run.phase));
+  const hasHelp = name === "manual" || name === "stuck" || (help ?? rollback) !== undefined;
+  return buttons(
+    ...offered.filter((choice) => !isExit(choice)).flatMap((choice) => choiceButtons(run, choice)),
+    ...(hasHelp ? [{ action: ACTIONS.help, text: "Not working?", value: writeValue(run.id, "") }] : []),
+    ...offered.filter(isExit).flatMap((choice) => choiceButtons(run, choice)),
+    ...changeButtons(run),
+    ...offerButtons(run, screenOf(run, runContext).offers),
+  );
+}

@@ -1,0 +1,131 @@
+import type { types } from "@slack/bolt";
+import type { Timestamp } from "../../lib/clock.ts";
+import { formatDuration } from "../../lib/duration.ts";
+import { showValue } from "../../runs/engine/program.ts";
+import type { FinishedRun, OpenRun } from "../../runs/engine/run.ts";
+import { viewRun } from "../../runs/engine/view.ts";
+import type { AnyRun, Tone } from "../../runs/screen/remarks.ts";
+import { screenOf, type Screen } from "../../runs/screen/screen.ts";
+import { ACTIONS, writeValue } from "../ids.ts";
+import { clusterState } from "./cluster-status.ts";
+import { buttons, context, header, section, type Block, type Button, type Content } from "./content.ts";
+import { isAwaitingApproval, describeShortage } from "./gate.ts";
+import { MAX } from "./limits.ts";
+import { bold, code, line, link } from "./mrkdwn.ts";
+import { blockerBlocks, changeButtons, choiceButtons, detailsButton, reopenButtons } from "./run-buttons.ts";
+import type { RunContext } from "./run-context.ts";
+import { formatModePrefix, describeRunStatus, pageOf, TONE_SIGNS } from "./run-status.ts";
+
+export { pageOf };
+
+/** `remarks` are those that no message carries yet. */
+export function runCard(run: AnyRun, runContext: RunContext, remarks: readonly Block[] = []): Content {
+  const screen = screenOf(run, runContext);
+  const now =
+    run.status === "open" ? [describeRunStatus(run), ...standing(run, runContext)].join("\n") : outcomeLine(run);
+  const blocks: readonly Block[] = [
+    header(`${formatModePrefix(run)}${run.runbook.title} (${run.cluster})`),
+    ...screen.banners.map((banner) => section(`:warning: ${banner}`)),
+    ...situationBlocks(screen),
+    ...blockerBlocks(run, runContext),
+    ...remarks,
+    section(now),
+    ...(screen.phases.length === 0 ? [] : [runContext.steps === "plan" ? planOf(screen) : phaseLine(screen)]),
+    context(screen.checks, ...facts(run), link(pageOf(run, runContext.externalUrl), run.id)),
+    buttons(...reopenButtons(run), detailsButton(run), ...(run.status === "open" ? cardButtons(run) : [])),
+  ];
+  const text = `${formatModePrefix(run)}${line(run.runbook.title)} on ${line(run.cluster, 100)}: ${describeRunStatus(run)}`;
+  return { text, blocks };
+}
+
+/** Whole sentences only, because half an instruction may say the opposite. The last message has all of them. */
+export function outcomeLine(run: FinishedRun): string {
+  return describeRunStatus({ ...run, text: run.text.split(/(?<=[.!?]\*?)\s/u)[0] ?? "" });
+}
+
+function situationBlocks({ situation }: Screen): readonly Block[] {
+  if (situation === undefined) return [];
+  const { condition, sentences } = situation;
+  const state = clusterState({ condition, state: condition, serves: false });
+  return [section(sentences.length === 0 ? state : `${state}: ${sentences.map((each) => line(each, 500)).join(" ")}`)];
+}
+
+/** How long a call has been running, or why the open gate cannot be passed. */
+function standing(run: OpenRun, { now, approversOf }: RunContext): readonly string[] {
+  const { forMs } = runningFor(run, now);
+  if (forMs > 0) return [`Running for ${formatDuration(forMs)}`];
+  const gate = run.gates.find((record) => isAwaitingApproval(run, record))?.gate;
+  const shortage = gate && describeShortage(gate, approversOf(run, gate));
+  return shortage === undefined ? [] : [`:warning: ${shortage}`];
+}
+
+/** The outbox is read once a second and an edit takes time; 8 s gives people an update at least every 10 s. */
+const TICK_MS = 8000;
+
+/** Counts up while a call or check takes long. It depends on the clock alone; the run stores nothing. */
+export function runningFor(
+  { phase, steps }: OpenRun,
+  now: Timestamp,
+): { readonly forMs: number; readonly nextAt?: Timestamp } {
+  const checking = phase.name === "checking" ? steps.find(({ id }) => id === phase.step) : undefined;
+  const since = phase.name === "attempted" || phase.name === "probing" ? phase.attempt.at : checking?.startedAt;
+  if (since === undefined) return { forMs: 0 };
+  const forMs = Math.max(0, Math.floor((now - since) / TICK_MS)) * TICK_MS;
+  return { forMs, nextAt: since + forMs + TICK_MS };
+}
+
+function facts(run: AnyRun): readonly (string | undefined)[] {
+  const nodes = Object.entries(run.inputs).filter(
+    ([name, value]) => run.runbook.inputs[name]?.type === "node" && value !== "",
+  );
+  return [
+    nodes.map(([, node]) => code(showValue(node), 100)).join(" "),
+    `by ${bold(run.startedBy.name)}`,
+    run.assignee.id === run.startedBy.id ? undefined : `in charge: ${bold(run.assignee.name)}`,
+    run.status === "open" && run.locked ? ":lock: holds the lock" : undefined,
+    run.alert === "resolved" ? "the alert is resolved" : undefined,
+  ];
+}
+
+/** Decisions have their buttons on the question, next to the facts that they rest on. A wait has only the card. */
+function cardButtons(run: OpenRun): readonly Button[] {
+  const { choices } = viewRun(run);
+  const value = writeValue(run.id, "");
+  const ofWait = [
+    { action: ACTIONS.help, text: "Not working?", value },
+    ...choiceButtons(run, "skip").map((button) => ({ ...button, text: "Skip the wait…" })),
+    ...changeButtons(run),
+  ];
+  return [
+    ...(choices.includes("reopen") ? choiceButtons(run, "reopen") : []),
+    ...(run.phase.name === "waiting" && choices.includes("skip") ? ofWait : []),
+    { action: ACTIONS.takeOver, text: "Take over", value },
+    { action: ACTIONS.abort, text: "Abort…", value },
+  ];
+}
+
+function phaseLine({ phases }: Screen): Block {
+  const named = phases.map(({ name, tone }) => `${TONE_SIGNS[tone]} ${tone === "current" ? bold(name) : line(name)}`);
+  return named.length <= MAX.contextElements ? context(...named) : context(named.join(" "));
+}
+
+const TASK_STATES: Readonly<Record<Tone, types.TaskCardBlock["status"]>> = {
+  good: "complete",
+  neutral: "complete",
+  warning: "error",
+  bad: "error",
+  skipped: "error",
+  planned: "pending",
+  current: "in_progress",
+  pending: "pending",
+};
+
+function planOf({ phases }: Screen): Block {
+  const tasks = phases.map(({ name, tone }, index): types.TaskCardBlock => ({
+    type: "task_card",
+    task_id: `phase-${index}`,
+    title: name,
+    status: TASK_STATES[tone],
+  }));
+  return { type: "plan", title: phases.find(({ tone }) => tone === "current")?.name ?? "Phases", tasks };
+}

@@ -1,0 +1,104 @@
+import type { Timestamp } from "../../lib/clock.ts";
+import type { Evidence, GateRecord, Note } from "../../runs/engine/run.ts";
+import { noteKind } from "../../runs/engine/stored-annotations.ts";
+import { viewRun } from "../../runs/engine/view.ts";
+import type { LoadedRun } from "../../runs/runner/ports.ts";
+import { KEYS } from "../ids.ts";
+import { carryRemarks, remarkBlocks, withRemarks, type Carried } from "./carried-remarks.ts";
+import { say, type RenderedMessages, type Wanted } from "./content.ts";
+import { endMessage } from "./end-message.ts";
+import { gateMessage, isAwaitingApproval, leftOf } from "./gate.ts";
+import { bold, code, escape, line } from "./mrkdwn.ts";
+import { renderCurrentPrompt, gateQuestions } from "./questions.ts";
+import { waitMessages } from "./reminders.ts";
+import { pageOf, runCard, runningFor } from "./run-card.ts";
+import { NO_APPROVERS, type RunContext } from "./run-context.ts";
+import { type AnyRun } from "./run-status.ts";
+import { stepMessage } from "./step-message.ts";
+
+/** All messages of a run: its card, what people were asked or have said, then what it waits for or how it ended. */
+export function runMessages({ run, head }: LoadedRun, runContext: RunContext): RenderedMessages {
+  const carried = carryRemarks(run, (key) => runContext.waits.postedAt(key) !== undefined);
+  const takesTime =
+    run.status === "open" && (run.phase.name === "waiting" || runningFor(run, runContext.now).forMs > 0);
+  const card: Wanted = {
+    key: KEYS.runCard(run.id),
+    mode: "live",
+    urgent: run.status === "finished",
+    ...runCard(run, runContext, takesTime ? remarkBlocks(run, carried.rest) : []),
+  };
+  const before = [card, ...happened(run, runContext, carried)];
+  if (run.status === "finished")
+    return { messages: [...before, endMessage(run, head, runContext, carried.rest)], againAt: undefined };
+  const prompt = renderCurrentPrompt(run, runContext);
+  const questions = [...gateQuestions(run, runContext), ...(prompt?.question === undefined ? [] : [prompt.question])];
+  const waits = waitMessages(run, questions, runContext);
+  const remarks = carried.before.get(viewRun(run).currentStep ?? "");
+  return {
+    messages: [
+      ...before,
+      ...(prompt === undefined ? [] : [withRemarks(run, remarks, prompt.message)]),
+      ...waits.messages,
+    ],
+    againAt: earliest([waits.againAt, runningFor(run, runContext.now).nextAt, ...countdowns(run, runContext.now)]),
+  };
+}
+
+function countdowns(run: AnyRun, now: Timestamp): readonly (Timestamp | undefined)[] {
+  return run.gates
+    .filter((record) => isAwaitingApproval(run, record))
+    .map(({ gate }) => leftOf(gate.expiresAt, now).nextAt);
+}
+
+function earliest(moments: readonly (Timestamp | undefined)[]): Timestamp | undefined {
+  const known = moments.filter((moment) => moment !== undefined);
+  return known.length === 0 ? undefined : Math.min(...known);
+}
+
+/** Gates, remarks with a message of their own, notes and evidence, in order of time. */
+function happened(run: AnyRun, runContext: RunContext, { before, alone }: Carried): readonly Wanted[] {
+  const page = pageOf(run, runContext.externalUrl);
+  const steps = alone.map((step) => ({ at: step.endedAt ?? 0, message: stepMessage(run, step, page) }));
+  const gates = run.gates.map((record) => ({
+    at: record.gate.openedAt,
+    message: withRemarks(run, before.get(record.gate.step), gateOf(run, record, runContext)),
+  }));
+  const notes = run.notes.flatMap((note, index) =>
+    noteKind(run, note) === "token-revoked" || noteKind(run, note) === "confirmed"
+      ? []
+      : [{ at: note.at, message: noteMessage(run, note, index) }],
+  );
+  const evidence = run.evidence.map((each, index) => ({ at: each.at, message: evidenceMessage(run.id, each, index) }));
+  return [...steps, ...gates, ...notes, ...evidence]
+    .toSorted((left, right) => left.at - right.at)
+    .map(({ message }) => message);
+}
+
+/** A destructive gate is announced in the channel too. */
+function gateOf(run: AnyRun, record: GateRecord, { approversOf, breakGlass, now }: RunContext): Wanted {
+  const { gate } = record;
+  const approvers = run.status === "open" && isAwaitingApproval(run, record) ? approversOf(run, gate) : NO_APPROVERS;
+  return {
+    key: KEYS.gate(run.id, gate.id),
+    mode: "live",
+    urgent: true,
+    broadcast: gate.plan.danger === "destructive",
+    ...gateMessage({ run, record, approvers, breakGlass, now }),
+  };
+}
+
+function noteMessage(run: AnyRun, note: Note, index: number): Wanted {
+  const named = note.by === undefined || note.text.startsWith(note.by.name);
+  const by = named ? "" : `${bold(note.by?.name ?? "")}: `;
+  const content = say(`:speech_balloon: ${by}${escape(note.text)}`);
+  if (noteKind(run, note) !== "break-glass") return { key: KEYS.note(run.id, index), mode: "once", ...content };
+  const loud = say(`:rotating_light: ${escape(note.text)}`);
+  return { key: KEYS.note(run.id, index), mode: "once", urgent: true, broadcast: true, ...loud };
+}
+
+/** The evidence itself stays out of Slack: it may be long, and the web page has it. */
+function evidenceMessage(runId: string, { by, name, bytes, sha256 }: Evidence, index: number): Wanted {
+  const digest = code(`sha256:${sha256}`);
+  const text = `:paperclip: ${bold(by.name)} attached ${code(name, 200)} (${line(String(bytes))} bytes, ${digest})`;
+  return { key: KEYS.evidence(runId, index), mode: "once", ...say(text) };
+}

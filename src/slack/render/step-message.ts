@@ -1,0 +1,83 @@
+import { plain } from "../../lib/plain-text.ts";
+import { redact } from "../../lib/secret.ts";
+import { stepAtPath } from "../../runbook/steps.ts";
+import { chartsOf } from "../../runs/charts.ts";
+import { NOT_KEPT, viewPrinted } from "../../runs/engine/printed.ts";
+import type { StepRecord } from "../../runs/engine/run.ts";
+import type { AnyRun } from "../../runs/screen/remarks.ts";
+import { KEYS } from "../ids.ts";
+import { context, section, type Wanted } from "./content.ts";
+import { cutMarkup, line, link } from "./mrkdwn.ts";
+import { fitsMessage, printedBlocks } from "./printed.ts";
+import { stepSign } from "./run-status.ts";
+import { runText } from "./runbook-text.ts";
+
+/** A longer result is uploaded as a file, because people only skim a message. */
+const MAX_STEP_TEXT = 2500;
+const FIRST_LINES = 12;
+
+/** The result of a step. If it is too long, the message has its first lines and a link, and a file has all of it. */
+export function stepMessage(run: AnyRun, step: StepRecord, page: string): Wanted {
+  const text = step.text ?? "";
+  const rendered = runText(run, text, step.id);
+  const shown = text.length > MAX_STEP_TEXT ? firstLines(rendered, text, run) : rendered;
+  const whole = fileText(step);
+  const loud = step.status === "done" && isLoud(run, step);
+  const head = `${loud ? ":rotating_light:" : stepSign(run, step)} *${line(step.title)}*`;
+  const charts = chartsOf(run, step.id);
+  const said = shown === "" ? head : `${head}\n${shown}`;
+  return {
+    key: KEYS.step(run.id, step.id, step.attempts),
+    mode: "once",
+    ...(loud ? { urgent: true, broadcast: true } : {}),
+    text: said,
+    blocks: [
+      ...(step.printed === undefined
+        ? [section(said)]
+        : [section(head), ...printedBlocks(step.printed), ...(shown === "" ? [] : [section(shown)])]),
+      ...(whole === undefined ? [] : [context(link(page, "Full text on the web"))]),
+    ],
+    ...(charts.length === 0 ? {} : { charts }),
+    ...(whole === undefined ? {} : { file: { name: fileName(step), text: redact(plain(whole)) } }),
+  };
+}
+
+/** Undefined if the message shows everything. */
+function fileText({ text = "", printed }: StepRecord): string | undefined {
+  if (printed === undefined || fitsMessage(printed)) return text.length > MAX_STEP_TEXT ? text : undefined;
+  const all = viewPrinted(printed);
+  return `${all.caption}\n${all.text}\n\n${text}`;
+}
+
+function isLoud(run: AnyRun, { id }: StepRecord): boolean {
+  const declared = stepAtPath(run, id);
+  return declared !== undefined && "say" in declared && declared.loud === true;
+}
+
+function firstLines(mrkdwn: string, text: string, run: AnyRun): string {
+  const lines = mrkdwn.split("\n");
+  const first = cutMarkup(lines.slice(0, FIRST_LINES).join("\n"), 1200);
+  const isInCode = first.split("```").length % 2 === 0;
+  return `${first}${isInCode ? "\n```" : ""}\n_… ${cutOutputIn(run, text) ?? `${lines.length} lines, ${text.length} characters in total`}_`;
+}
+
+/** A total would mislead if the text quotes a program's output whose beginning is missing. */
+function cutOutputIn({ results }: AnyRun, text: string): string | undefined {
+  const quoted = Object.values(results)
+    .map(({ output, cut }) => (cut === true && typeof output === "string" ? output.trim() : ""))
+    .find((output) => output !== "" && text.includes(output));
+  return quoted && `the file has the last ${quoted.split("\n").length} lines of the program's output; ${NOT_KEPT}`;
+}
+
+/** Replaces the brackets and dots of the step's path. */
+function fileName({ id, attempts }: StepRecord): string {
+  return `${id
+    .replaceAll(/[^\w-]+/gu, "-")
+    .replace(/-$/u, "")
+    .slice(0, 80)}-${attempts}.txt`;
+}
+
+/** Whether a result cannot be part of another message: it is for the whole channel, or may need a file. */
+export function needsOwnMessage(run: AnyRun, step: StepRecord): boolean {
+  return (step.status === "done" && isLoud(run, step)) || step.printed !== undefined || fileText(step) !== undefined;
+}

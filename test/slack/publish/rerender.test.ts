@@ -1,0 +1,41 @@
+import { expect, it } from "@jest/globals";
+import type { ClusterStatusView } from "../../../src/diagnosis/status-view.ts";
+import { textOf as rendered } from "../render/render.ts";
+import { attempted, manualBegun, started, T0 } from "../timeline.ts";
+import { SEALED } from "../status-views.ts";
+import { textOf } from "../world.ts";
+import { openPress } from "./press.ts";
+
+it("re-renders the card when the cluster changes without an event of the run, and only then", async () => {
+  await using world = await openPress({ still: true });
+  let condition: ClusterStatusView["condition"] = "Healthy";
+  world.publisher = world.another({
+    insight: { cluster: async () => ({ ...SEALED, condition, at: world.time.clock.now() }) },
+  });
+  world.publisher.start();
+  world.runs.append("R1", started("R1"), ...manualBegun());
+  await world.idle();
+  await world.time.pass(30_000);
+  expect(world.slack.messages()[0]?.edits).toBe(0);
+  condition = "Down";
+  await world.time.pass(12_000);
+  await world.idle();
+  expect(textOf(world.slack.messages()[0])).toContain("*Down*");
+});
+
+it.each([
+  { name: "after the call", at: 6000, now: 7000, says: "*Healthy*" },
+  { name: "before the call ended", at: 4000, now: 7000, says: "*Unknown*" },
+  { name: "minutes ago", at: 6000, now: 300_000, says: "*Unknown*" },
+])("says $says for a healthy reading from $name", ({ at, now, says }) => {
+  const ended = {
+    type: "StepSucceeded",
+    at: T0 + 5000,
+    step: "step_down",
+    result: {},
+    text: "",
+    by: undefined,
+  } as const;
+  const facts = { ...SEALED, condition: "Healthy" as const, at: T0 + at };
+  expect(rendered("run:R1/card", [started("R1"), ...attempted(), ended], { facts, now: T0 + now })).toContain(says);
+});
