@@ -70,7 +70,7 @@ async function startedByPath() {
   return texts.flatMap((text) => [...text.matchAll(/programFile\("([^"]+[.]ts)"\)/gu)].map(([, path]) => path));
 }
 
-/** Bundles files below `base` to the same places below `dir`. Returns the paths of all files that went into them. */
+/** Bundles files below `base` to the same paths below `dir`. Returns the paths of all files that went into them. */
 async function bundle(entries, base, dir, groups = []) {
   const { output } = await build({
     cwd: root,

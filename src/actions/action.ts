@@ -79,7 +79,7 @@ export type ProbedAttempt = {
 
 /** For an action whose token gets one of several policies, depending on the input. */
 export type MintedPolicies = {
-  /** Each `name` takes the place of the action's name in the name of the policy. */
+  /** Each `name` replaces the action's name in the name of the policy. */
   readonly policies: readonly { readonly name: string; readonly rules: readonly PolicyRule[] }[];
   readonly nameFor: (input: Values) => string;
   /** The token works for one request. */

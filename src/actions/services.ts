@@ -150,7 +150,7 @@ export type FindLastGood = (cluster: string, search: LastGoodSearch) => Promise<
 /** Restores backups into scratch servers. Throws `FailureError`. */
 export type RestoreDrills = {
   /** Where the copy would be unsealed: "on the machine of sealwatch". */
-  readonly placeOf: (cluster: string) => string;
+  readonly locationOf: (cluster: string) => string;
   /** Why no drill from this destination can run there; empty if one can. */
   readonly lacks: (
     cluster: string,

@@ -129,11 +129,11 @@ const QUIET_MS = 30 * 60_000;
 /** True if a resolved group fires again after a quiet time, or for another node or cluster. */
 function isNextIncident(known: AlertGroup, incoming: AlertGroup): boolean {
   if (known.status !== "resolved" || incoming.status !== "firing") return false;
-  const placeOf = ({ labels }: AlertFact): string => `${labels["vault_cluster"]} ${labels["vault_node"]}`;
-  const places = new Set(known.alerts.map(placeOf));
+  const targetOf = ({ labels }: AlertFact): string => `${labels["vault_cluster"]} ${labels["vault_node"]}`;
+  const targets = new Set(known.alerts.map(targetOf));
   return (
     incoming.receivedAt - known.receivedAt >= QUIET_MS ||
-    firingOf(incoming.alerts).some((alert) => !places.has(placeOf(alert)))
+    firingOf(incoming.alerts).some((alert) => !targets.has(targetOf(alert)))
   );
 }
 

@@ -3,10 +3,10 @@ import { toFailure } from "../lib/failure.ts";
 import { cleaned } from "./firing-alerts.ts";
 import { alertText } from "./records/read-alerts.ts";
 
-export type Placed = Firing & { readonly cluster: string | undefined };
+export type ClusterAlert = Firing & { readonly cluster: string | undefined };
 
 /** Undefined if the source is not configured. */
-type SourceResult = PromiseSettledResult<readonly Placed[] | undefined>;
+type SourceResult = PromiseSettledResult<readonly ClusterAlert[] | undefined>;
 
 /** Joins what the sources say into one list of a cluster's alerts and those about sealwatch itself. */
 export function mergeAlerts(
@@ -18,7 +18,7 @@ export function mergeAlerts(
   );
   // Alertmanager's own list is newer than what it has sent. Prometheus has no summaries, so it only adds to them.
   const fromAlertmanager = listed ?? received ?? [];
-  const isOurs = (alert: Placed): boolean =>
+  const isOurs = (alert: ClusterAlert): boolean =>
     alert.cluster === undefined ? alert.name.startsWith("Sealwatch") : alert.cluster === cluster;
   const added = (evaluated ?? []).filter(
     ({ name, node }) => !fromAlertmanager.some((each) => isOurs(each) && each.name === name && each.node === node),
@@ -33,7 +33,7 @@ export function mergeAlerts(
   return { firing: [...distinct.values()], unread: isCurrent ? undefined : failed && toFailure(failed.reason).message };
 }
 
-export function fromLabels(given: Readonly<Record<string, string>>): Placed {
+export function fromLabels(given: Readonly<Record<string, string>>): ClusterAlert {
   const labels = cleaned(given);
   return {
     name: alertText(labels, "alertname") ?? "An alert without a name",

@@ -57,8 +57,8 @@ function hasCard(alert: AlertFact, groups: readonly AlertGroup[]): boolean {
 
 function toAlert(found: FoundProblem, evaluation: Evaluation): AlertFact {
   const { name, node, mount, severity, runbook = "diagnose", says, helps, since } = found;
-  const place = { vault_cluster: evaluation.cluster, ...(node !== undefined && { vault_node: node }) };
-  const labels = { alertname: alertOf(found, evaluation), severity, runbook, ...place, ...(mount && { mount }) };
+  const targetLabels = { vault_cluster: evaluation.cluster, ...(node !== undefined && { vault_node: node }) };
+  const labels = { alertname: alertOf(found, evaluation), severity, runbook, ...targetLabels, ...(mount && { mount }) };
   return {
     fingerprint: `${keyOf({ labels })}/${node ?? mount ?? ""}`,
     status: "firing",

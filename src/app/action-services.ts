@@ -16,11 +16,11 @@ import type { RunStore } from "../runs/runner/ports.ts";
 import { createRunHistory } from "../runs/runner/run-history.ts";
 import { createConnectPort, createHttpProbes } from "../web/server/probes.ts";
 import { openVerifier } from "./backup-proofs.ts";
-import { openPlace } from "./backups.ts";
+import { openDestinationClient } from "./backups.ts";
 import { createKeyServices } from "./kms-keys.ts";
 import { openLastGood } from "./last-good.ts";
 import { openPrometheus } from "./open-prometheus.ts";
-import { environmentOf, type PlacesEnvironment } from "./reporting-places.ts";
+import { environmentOf, type DestinationsEnvironment } from "./reporting-destinations.ts";
 import { systemClock, systemTimers } from "./system.ts";
 import { createWorkloads } from "./workloads.ts";
 
@@ -42,29 +42,29 @@ type ActionServicesConfig = {
  */
 export function openActionServices(
   config: ActionServicesConfig,
-  environment: PlacesEnvironment,
+  environment: DestinationsEnvironment,
   runs: Pick<RunStore, "list" | "read">,
   logger: Logger = silentLogger,
 ): OpenActionServices {
   const prometheus =
     config.prometheus === undefined ? undefined : openPrometheus(config.prometheus, environment, logger);
-  const places = createPlaces(config, environment, logger);
+  const destinations = createDestinations(config, environment, logger);
   const keyServices = createKeyServices(config, environment);
   const workload = createWorkloads(config, environment.env);
   const { calls = [] } = config;
   return {
     services: {
       get backups() {
-        return places.current().age;
+        return destinations.current().age;
       },
       get snapshots() {
-        return places.current().snapshots;
+        return destinations.current().snapshots;
       },
       get keyServices() {
         return config.clusters.some(({ kmsKeys = [] }) => kmsKeys.length > 0) ? keyServices : undefined;
       },
       get findLastGood() {
-        return places.current().age === undefined ? undefined : openLastGood(config, environment);
+        return destinations.current().age === undefined ? undefined : openLastGood(config, environment);
       },
       get workload() {
         return config.clusters.some(({ kubernetes }) => kubernetes !== undefined) ? workload : undefined;
@@ -85,7 +85,7 @@ export function openActionServices(
       runs: createRunHistory(runs),
     },
     close: async () => {
-      places.close();
+      destinations.close();
       prometheus?.close();
     },
   };
@@ -107,12 +107,12 @@ function openInvestigations({ directory }: InvestigationsConfig): Investigations
   };
 }
 
-type Places = { readonly age: OpenBackupAge | undefined; readonly snapshots: SnapshotTarget | undefined };
+type DestinationServices = { readonly age: OpenBackupAge | undefined; readonly snapshots: SnapshotTarget | undefined };
 
 /** The backup destinations. When their configuration changes, they are rebuilt and the cached listings are dropped. */
-function createPlaces(config: ActionServicesConfig, environment: PlacesEnvironment, logger: Logger) {
-  let last: (Places & { readonly key: string }) | undefined;
-  const current = (): Places => {
+function createDestinations(config: ActionServicesConfig, environment: DestinationsEnvironment, logger: Logger) {
+  let last: (DestinationServices & { readonly key: string }) | undefined;
+  const current = (): DestinationServices => {
     const configured = config.clusters.map(({ name, backups }) => ({ name, backups }));
     const key = JSON.stringify(configured);
     if (last?.key === key) return last;
@@ -127,33 +127,34 @@ function createPlaces(config: ActionServicesConfig, environment: PlacesEnvironme
   return { current, close: () => last?.age?.close() };
 }
 
-/** A snapshot is saved to the cluster's first place that has storage, unless the step names another. */
+/** A snapshot is saved to the cluster's first destination that has storage, unless the step names another. */
 function openSnapshots(
   clusters: readonly WithBackups[],
   environment: SecretEnvironment,
   logger: Logger,
 ): SnapshotTarget | undefined {
-  const places = clusters.flatMap(({ name: cluster, backups }) =>
+  const destinations = clusters.flatMap(({ name: cluster, backups }) =>
     backups.flatMap((backup) => {
-      const { name, storage } = openPlace(backup, environment, logger);
-      return storage === undefined ? [] : [{ cluster, name, place: createStoredSnapshots(storage, logger) }];
+      const { name, storage } = openDestinationClient(backup, environment, logger);
+      return storage === undefined ? [] : [{ cluster, name, snapshots: createStoredSnapshots(storage, logger) }];
     }),
   );
-  if (places.length === 0) return undefined;
+  if (destinations.length === 0) return undefined;
   return createSnapshotTarget(
-    new Map(places.toReversed().map(({ cluster, place }) => [cluster, place])),
-    (cluster, destination) => places.find((each) => each.cluster === cluster && each.name === destination)?.place,
+    new Map(destinations.toReversed().map(({ cluster, snapshots }) => [cluster, snapshots])),
+    (cluster, destination) =>
+      destinations.find((each) => each.cluster === cluster && each.name === destination)?.snapshots,
   );
 }
 
 function openBackupAge(
   clusters: readonly WithBackups[],
-  environment: PlacesEnvironment,
+  environment: DestinationsEnvironment,
   watches: readonly BackupWatch[] | undefined,
 ): OpenBackupAge | undefined {
   const destinations = clusters.flatMap(({ name: cluster, backups }) =>
     backups.map((backup) => {
-      const destination = openPlace(backup, environmentOf(cluster, environment));
+      const destination = openDestinationClient(backup, environmentOf(cluster, environment));
       const own = watches === undefined ? openVerifier(cluster, backup, destination) : undefined;
       const shared = () => watches?.find((each) => each.cluster === cluster && each.destination === backup.name);
       return {

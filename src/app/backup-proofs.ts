@@ -1,6 +1,6 @@
 import type { DrillRecords } from "../backup/drill/record.ts";
 import type { LastDrill } from "../backup/last-drill.ts";
-import type { BackupPlace } from "../backup/place.ts";
+import type { DestinationClient } from "../backup/destination-client.ts";
 import { createVerifier, type Verifier } from "../backup/verifier.ts";
 import type { Backup } from "../config/sections/backup/backup.ts";
 import { verifyBudget } from "../config/sections/backup/verify.ts";
@@ -12,11 +12,11 @@ import { peekRecords } from "./peek-records.ts";
 import type { OpenStoreOptions } from "./postgres-options.ts";
 import { systemClock, systemTimers } from "./system.ts";
 
-/** Undefined if verification is off, or the place has no files. */
+/** Undefined if verification is off, or the destination has no files. */
 export function openVerifier(
   cluster: string,
   backup: Backup,
-  { storage }: BackupPlace,
+  { storage }: DestinationClient,
   logger: Logger = silentLogger,
 ): Verifier | undefined {
   const budgetBytes = verifyBudget(backup);

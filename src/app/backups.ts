@@ -1,9 +1,9 @@
 import type { DrillRecords } from "../backup/drill/record.ts";
 import { createDrillWatch } from "../backup/last-drill.ts";
-import type { BackupPlace } from "../backup/place.ts";
-import { createBucketPlace } from "../backup/places/bucket.ts";
-import { createDirectoryPlace } from "../backup/places/directory.ts";
-import { createS3Place } from "../backup/places/s3.ts";
+import type { DestinationClient } from "../backup/destination-client.ts";
+import { createBucketDestination } from "../backup/destinations/bucket.ts";
+import { createDirectoryDestination } from "../backup/destinations/directory.ts";
+import { createS3Destination } from "../backup/destinations/s3.ts";
 import { createBackupWatch, type BackupWatch } from "../backup/watch.ts";
 import type { Backup } from "../config/sections/backup/backup.ts";
 import type { ClusterConfig } from "../config/sections/cluster.ts";
@@ -11,13 +11,13 @@ import { createLiveList } from "../lib/live-list.ts";
 import { silentLogger, type Logger } from "../lib/logger.ts";
 import { credentialsOf } from "./aws-credentials.ts";
 import { openVerifier } from "./backup-proofs.ts";
-import { openAzure, openGcs } from "./cloud-places.ts";
+import { openAzure, openGcs } from "./cloud-destinations.ts";
 import {
   environmentOf,
-  openReportingPlace,
-  type PlaceEnvironment,
-  type PlacesEnvironment,
-} from "./reporting-places.ts";
+  openReportingDestination,
+  type DestinationEnvironment,
+  type DestinationsEnvironment,
+} from "./reporting-destinations.ts";
 import { systemClock, systemTimers } from "./system.ts";
 
 type WithBackups = Pick<ClusterConfig, "name" | "backups" | "restoreDrill">;
@@ -34,19 +34,19 @@ type Watched = { readonly cluster: string; readonly backup: Backup; readonly dri
 
 export function createBackupWatches(
   clusters: readonly WithBackups[],
-  environment: PlacesEnvironment,
+  environment: DestinationsEnvironment,
   logger: Logger = silentLogger,
   drills?: Pick<DrillRecords, "get">,
 ): BackupWatches {
   const watches = createLiveList(({ cluster, backup, drillEveryMs }: Watched) => {
-    const place = openPlace(backup, environmentOf(cluster, environment));
+    const destination = openDestinationClient(backup, environmentOf(cluster, environment));
     return createBackupWatch({
       cluster,
-      destination: place,
+      destination,
       intervalMs: backup.interval,
       isOpaque: backup.opaque,
-      verifier: openVerifier(cluster, backup, place, logger),
-      drills: place.storage && drills && createDrillWatch(() => drills.get(cluster, backup.name), systemTimers),
+      verifier: openVerifier(cluster, backup, destination, logger),
+      drills: destination.storage && drills && createDrillWatch(() => drills.get(cluster, backup.name), systemTimers),
       drillEveryMs,
       refreshMs: backup.refresh,
       clock: systemClock,
@@ -55,27 +55,31 @@ export function createBackupWatches(
     });
   });
   const follow = (entries: readonly WithBackups[]): void => {
-    const places = entries.flatMap(({ name: cluster, backups, restoreDrill }) => {
+    const destinations = entries.flatMap(({ name: cluster, backups, restoreDrill }) => {
       // One destination shows the interval, so that an overdue drill is one alert.
-      const stored = backups.filter((backup) => openPlace(backup, environment).storage !== undefined);
+      const stored = backups.filter((backup) => openDestinationClient(backup, environment).storage !== undefined);
       const drilled = stored.find(({ opaque }) => opaque !== true) ?? stored[0];
       const everyMs = restoreDrill?.every;
       return backups.map((backup) => ({ cluster, backup, drillEveryMs: backup === drilled ? everyMs : undefined }));
     });
-    for (const watch of watches.follow(places).went) void watch.stop();
+    for (const watch of watches.follow(destinations).went) void watch.stop();
   };
   follow(clusters);
   return { all: watches.items, follow };
 }
 
 /** For one entry of `clusters[].backups`. Loads no SDK and opens no connection yet. */
-export function openPlace(backup: Backup, environment: PlaceEnvironment, logger: Logger = silentLogger): BackupPlace {
+export function openDestinationClient(
+  backup: Backup,
+  environment: DestinationEnvironment,
+  logger: Logger = silentLogger,
+): DestinationClient {
   const { name, suffix, otherSuffix, opaque, directory, s3 } = backup;
   if (directory !== undefined)
-    return createDirectoryPlace({ name, directory, prefix: backup.prefix, suffix, otherSuffix, opaque });
+    return createDirectoryDestination({ name, directory, prefix: backup.prefix, suffix, otherSuffix, opaque });
   if (s3 !== undefined) {
     const readCredentials = credentialsOf(s3, environment);
-    return createS3Place({
+    return createS3Destination({
       ...s3,
       name,
       suffix,
@@ -88,7 +92,7 @@ export function openPlace(backup: Backup, environment: PlaceEnvironment, logger:
     });
   }
   if (backup.gcs !== undefined)
-    return createBucketPlace({
+    return createBucketDestination({
       name,
       suffix,
       otherSuffix,
@@ -97,8 +101,14 @@ export function openPlace(backup: Backup, environment: PlaceEnvironment, logger:
       storage: openGcs(backup.gcs, environment),
     });
   if (backup.azure !== undefined)
-    return createBucketPlace({ name, suffix, otherSuffix, opaque, storage: openAzure(backup.azure, environment) });
-  const reporting = openReportingPlace(backup, environment);
+    return createBucketDestination({
+      name,
+      suffix,
+      otherSuffix,
+      opaque,
+      storage: openAzure(backup.azure, environment),
+    });
+  const reporting = openReportingDestination(backup, environment);
   if (reporting !== undefined) return reporting;
   throw new Error(`backup ${name} has no destination: the configuration was not checked`);
 }

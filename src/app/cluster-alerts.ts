@@ -1,4 +1,4 @@
-import { fromLabels, mergeAlerts, type Placed } from "../alerting/cluster-alerts.ts";
+import { fromLabels, mergeAlerts, type ClusterAlert } from "../alerting/cluster-alerts.ts";
 import { cleaned, readFiringAlerts } from "../alerting/firing-alerts.ts";
 import { alertText } from "../alerting/records/read-alerts.ts";
 import type { Config } from "../config/schema.ts";
@@ -26,7 +26,7 @@ export async function readClusterAlerts(sources: AlertSources, cluster: string):
   return mergeAlerts(results, cluster);
 }
 
-async function readReceived({ alertmanager, view }: AlertSources): Promise<readonly Placed[] | undefined> {
+async function readReceived({ alertmanager, view }: AlertSources): Promise<readonly ClusterAlert[] | undefined> {
   if (alertmanager === undefined) return undefined;
   const reading = view(async (store) => await readFiringAlerts(store, new Map()));
   const received = await abortable(reading, AbortSignal.timeout(WITHIN_MS), lateStore);
@@ -49,7 +49,7 @@ const NO_STORE =
 async function queryAlertmanager(
   { alertmanager, env }: AlertSources,
   matchers: readonly string[],
-): Promise<readonly Placed[] | undefined> {
+): Promise<readonly ClusterAlert[] | undefined> {
   const api = alertmanager?.api;
   if (api === undefined) return undefined;
   const { openAlertmanager } = await import("./open-alertmanager.ts");
@@ -69,7 +69,7 @@ async function queryAlertmanager(
 async function queryPrometheus(
   { prometheus, env }: AlertSources,
   matchers: readonly string[],
-): Promise<readonly Placed[] | undefined> {
+): Promise<readonly ClusterAlert[] | undefined> {
   if (prometheus === undefined) return undefined;
   const { openPrometheus } = await import("./open-prometheus.ts");
   const client = openPrometheus({ ...prometheus, timeout: WITHIN_MS }, { env }, silentLogger);

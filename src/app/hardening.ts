@@ -1,7 +1,7 @@
 import type { BackupWatch } from "../backup/watch.ts";
 import type { ClusterConfig } from "../config/sections/cluster.ts";
 import { hardeningLimits, type HardeningLimits } from "../config/sections/exporter.ts";
-import { placeOf } from "../diagnosis/facts/backups.ts";
+import { toListedDestination } from "../diagnosis/facts/backups.ts";
 import { kindOfDestination } from "../diagnosis/hardening/checklist.ts";
 import { readCluster, type ClusterReading, type ReadOptions } from "../diagnosis/hardening/read.ts";
 import { createReads } from "../exporter/cluster-reads.ts";
@@ -67,7 +67,11 @@ export function hardeningOptions(
       (entryOf(cluster)?.backups ?? []).flatMap((backup) =>
         backups
           .filter((watch) => watch.cluster === cluster && watch.destination === backup.name)
-          .map((watch) => ({ ...placeOf(watch), kind: kindOfDestination(backup), lastDrill: watch.drills?.last() })),
+          .map((watch) => ({
+            ...toListedDestination(watch),
+            kind: kindOfDestination(backup),
+            lastDrill: watch.drills?.last(),
+          })),
       ),
   };
 }

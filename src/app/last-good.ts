@@ -1,11 +1,11 @@
 import type { FindLastGood } from "../actions/services.ts";
 import { findLastGood } from "../backup/last-good.ts";
-import type { BackupPlace } from "../backup/place.ts";
+import type { DestinationClient } from "../backup/destination-client.ts";
 import type { ClusterConfig } from "../config/sections/cluster.ts";
 import { untilAborted } from "../lib/deadline.ts";
 import { FailureError } from "../lib/failure.ts";
 import type { SecretEnvironment } from "../lib/files/read-secret.ts";
-import { openPlace } from "./backups.ts";
+import { openDestinationClient } from "./backups.ts";
 
 /** Read on every use, because a reload may change the backup destinations. */
 type WithClusters = { readonly clusters: readonly Pick<ClusterConfig, "name" | "backups">[] };
@@ -21,17 +21,17 @@ export function openLastGood(config: WithClusters, environment: SecretEnvironmen
       const message = `cannot look for a snapshot of ${cluster}: it has no backup destination; add one to clusters[].backups`;
       throw new FailureError({ reason: "refused", retryable: false, message });
     }
-    const places = backups.map((backup) => withListingLimit(openPlace(backup, environment)));
-    return await findLastGood(places, search);
+    const destinations = backups.map((backup) => withListingLimit(openDestinationClient(backup, environment)));
+    return await findLastGood(destinations, search);
   };
 }
 
-function withListingLimit(place: BackupPlace): BackupPlace {
+function withListingLimit(destination: DestinationClient): DestinationClient {
   return {
-    ...place,
+    ...destination,
     list: async (signal) => {
       const limited = AbortSignal.any([signal, AbortSignal.timeout(LISTING_TIMEOUT_MS)]);
-      return await untilAborted(place.list(limited), limited, "cannot list it");
+      return await untilAborted(destination.list(limited), limited, "cannot list it");
     },
   };
 }

@@ -10,6 +10,9 @@ export type OpenStoreOptions = {
   readonly logger: Logger;
 };
 
-export function postgresOptions({ password, ...place }: Postgres, { env, logger }: OpenStoreOptions): PostgresOptions {
-  return { ...place, readPassword: async () => await readSecret(password, { env }), timers: systemTimers, logger };
+export function postgresOptions(
+  { password, ...connection }: Postgres,
+  { env, logger }: OpenStoreOptions,
+): PostgresOptions {
+  return { ...connection, readPassword: async () => await readSecret(password, { env }), timers: systemTimers, logger };
 }

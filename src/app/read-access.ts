@@ -7,7 +7,7 @@ import type { SecretEnvironment } from "../lib/files/read-secret.ts";
 import { isRequired, mergePolicy, USUAL_PKI_MOUNTS, type PolicyRule } from "../lib/vault-policy.ts";
 import { pkiPolicy } from "../vault/endpoints/pki.ts";
 import { TOKEN_LOOKUP_POLICY } from "../vault/endpoints/tokens.ts";
-import { policyOfPlaces } from "./reporting-places.ts";
+import { policyOfDestinations } from "./reporting-destinations.ts";
 
 /** `current` is called each time, because a reload may change a cluster's token. */
 export function createReadAccess(
@@ -30,9 +30,9 @@ export function exporterPolicy(config: Pick<Config, "clusters" | "exporter">): r
 function exporterRules(config: Pick<Config, "clusters" | "exporter">): readonly PolicyRule[] {
   const used = usedCollectors(config);
   const collectors = createCollectors({ backups: [], enabled: [...used] });
-  const ofPlaces = used.has("backup") ? policyOfPlaces(config.clusters) : [];
+  const destinationRules = used.has("backup") ? policyOfDestinations(config.clusters) : [];
   const ofClients = used.has("problems") ? config.clusters.flatMap(policyOfClients) : [];
-  return [...collectors.flatMap(({ policy }) => policy), ...ofPlaces, ...ofClients];
+  return [...collectors.flatMap(({ policy }) => policy), ...destinationRules, ...ofClients];
 }
 
 /** What the diagnosis needs for the PKI mounts and tokens of `clusters[].clients`. */

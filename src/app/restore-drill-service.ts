@@ -23,7 +23,7 @@ export function createRestoreDrills({ clusters, environment, records, logger }: 
   };
   return {
     last: records.get,
-    placeOf: (cluster) => {
+    locationOf: (cluster) => {
       const pod = configOf(cluster).restoreDrill?.pod;
       return pod === undefined ? "on the machine of sealwatch" : `in a Pod of namespace ${pod.namespace}`;
     },

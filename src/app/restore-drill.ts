@@ -9,7 +9,7 @@ import type { DrillResult } from "../backup/drill/result.ts";
 import { RestoreDrill } from "../config/sections/backup/restore-drill.ts";
 import { drillCredentials, type ClusterConfig } from "../config/sections/cluster.ts";
 import type { SecretEnvironment } from "../lib/files/read-secret.ts";
-import { openPlace } from "./backups.ts";
+import { openDestinationClient } from "./backups.ts";
 import { systemClock, systemIds, systemTimers, terminalUser } from "./system.ts";
 
 /** `drillRestore` on this machine. */
@@ -31,7 +31,7 @@ function setupOf(config: ClusterConfig, environment: SecretEnvironment): DrillSe
   return {
     settings: config.restoreDrill ?? RestoreDrill.parse({}),
     credentials: drillCredentials(config),
-    openPlace: (backup) => openPlace(backup, environment),
+    openDestination: (backup) => openDestinationClient(backup, environment),
     user: terminalUser(),
     time: { clock: systemClock, timers: systemTimers },
     ids: systemIds,

@@ -1,4 +1,4 @@
-import type { BackupStorage } from "../backup/place.ts";
+import type { BackupStorage } from "../backup/destination-client.ts";
 import type { Job } from "../backup/take/job.ts";
 import { siblingsOf } from "../backup/take/siblings.ts";
 import type { Verifier } from "../backup/verifier.ts";
@@ -6,7 +6,7 @@ import { verifyObject } from "../backup/verify-object.ts";
 import type { Backup } from "../config/sections/backup/backup.ts";
 import type { Take } from "../config/sections/backup/take.ts";
 import type { RecordStore } from "../runs/runner/ports.ts";
-import { openPlace } from "./backups.ts";
+import { openDestinationClient } from "./backups.ts";
 import { systemClock, systemTimers } from "./system.ts";
 
 type JobOptions = Pick<Job, "source" | "logger"> & {
@@ -30,7 +30,7 @@ const LEFT_OUT = {
 
 export function createSnapshotJob(options: JobOptions): Job {
   const { source, backup, take, backups, hasErrors, verifier, records, env, logger } = options;
-  const { storage } = openPlace(backup, { env }, logger);
+  const { storage } = openDestinationClient(backup, { env }, logger);
   if (storage === undefined) throw new Error(`backup ${backup.name} has no storage: the configuration was not checked`);
   const key = `read-back:${source.cluster}:${backup.name}`;
   const isPrunedDirectory = backup.directory !== undefined && take.keep !== undefined;

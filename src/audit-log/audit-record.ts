@@ -136,7 +136,7 @@ function timeOf(line: Line): Timestamp {
 const TIME_AND_TYPE = /,"time":"[^"]+","type":"response"\}$/u;
 
 /**
- * Cutting at the wrong place cannot give valid JSON: inside a string the quotes would be escaped, and in a nested
+ * Cutting at the wrong position cannot give valid JSON: inside a string the quotes would be escaped, and in a nested
  * object a brace would be missing.
  */
 function recordBeforeResponse(text: string): AuditRecord | undefined {

@@ -43,28 +43,33 @@ const MAX_BYTES = 8 * 1024 * 1024;
 export function createDirectoryLists(directory: string): RevocationLists {
   return {
     save: async (list) => {
-      const place = placeOf(directory, list.cluster, list.name);
+      const location = locateList(directory, list.cluster, list.name);
       try {
-        return await save(place, `${JSON.stringify(RevocationList.parse(list), undefined, 2)}\n`);
+        return await save(location, `${JSON.stringify(RevocationList.parse(list), undefined, 2)}\n`);
       } catch (error) {
-        throw failureOf("save", place, error);
+        throw failureOf("save", location, error);
       }
     },
     find: async (cluster, name, { signal }) => {
-      const place = placeOf(directory, cluster, name);
+      const location = locateList(directory, cluster, name);
       try {
-        const bytes = await readBounded(place, signal);
-        return bytes === undefined ? undefined : { ...parseList(place, bytes), digest: digestOf(bytes) };
+        const bytes = await readBounded(location, signal);
+        return bytes === undefined ? undefined : { ...parseList(location, bytes), digest: digestOf(bytes) };
       } catch (error) {
-        throw failureOf("read", place, error);
+        throw failureOf("read", location, error);
       }
     },
   };
 }
 
-type Place = { readonly cluster: string; readonly name: string; readonly directory: string; readonly file: string };
+type ListLocation = {
+  readonly cluster: string;
+  readonly name: string;
+  readonly directory: string;
+  readonly file: string;
+};
 
-function placeOf(root: string, cluster: string, name: string): Place {
+function locateList(root: string, cluster: string, name: string): ListLocation {
   // Neither the cluster's name (from the configuration) nor the list's (from a user) may lead out of the directory.
   const plain = REVOCATION_LIST_NAME.test(name) && /^[a-z0-9][a-z0-9._-]*$/u.test(cluster);
   if (!plain) throw failure("refused", `cannot use "${name}" as the name of a list: it is not a plain lower-case name`);
@@ -73,7 +78,7 @@ function placeOf(root: string, cluster: string, name: string): Place {
 }
 
 /** Writes and syncs a temporary file, then links it. Unlike a rename, a link fails if the name exists. */
-async function save({ directory, file }: Place, text: string): Promise<{ file: string; digest: string }> {
+async function save({ directory, file }: ListLocation, text: string): Promise<{ file: string; digest: string }> {
   await mkdir(directory, { recursive: true, mode: DIRECTORY_MODE });
   const temporary = `${file}.${randomUUID()}.tmp`;
   const handle = await open(temporary, "wx", FILE_MODE);
@@ -99,7 +104,7 @@ async function flush(directory: string): Promise<void> {
   }
 }
 
-async function readBounded({ file }: Place, signal: AbortSignal): Promise<Buffer | undefined> {
+async function readBounded({ file }: ListLocation, signal: AbortSignal): Promise<Buffer | undefined> {
   try {
     const { size } = await stat(file);
     if (size > MAX_BYTES) throw new NoList(`it has ${size} bytes, and a list has at most ${MAX_BYTES}`);
@@ -112,7 +117,7 @@ async function readBounded({ file }: Place, signal: AbortSignal): Promise<Buffer
 
 class NoList extends Error {}
 
-function parseList({ cluster, name }: Place, bytes: Buffer): RevocationList {
+function parseList({ cluster, name }: ListLocation, bytes: Buffer): RevocationList {
   const parsed = parseUntrusted(RevocationList, jsonOf(bytes));
   if (!parsed.success) throw new NoList(wrongWith(parsed.error.issues[0]));
   if (parsed.data.cluster !== cluster) throw new NoList(`it belongs to the cluster ${parsed.data.cluster}`);
@@ -140,7 +145,7 @@ function digestOf(bytes: Buffer): string {
   return `sha256:${createHash("sha256").update(bytes).digest("hex")}`;
 }
 
-function failureOf(verb: "save" | "read", { cluster, name, file, directory }: Place, error: unknown): Error {
+function failureOf(verb: "save" | "read", { cluster, name, file, directory }: ListLocation, error: unknown): Error {
   if (error instanceof FailureError) return error;
   const what = `cannot ${verb} the list ${name} of ${cluster}`;
   if (error instanceof NoList)

@@ -4,7 +4,7 @@ import type { Timestamp } from "../lib/clock.ts";
 import { FailureError, toFailure } from "../lib/failure.ts";
 import { suggestion } from "../lib/nearest.ts";
 import type { Flaw } from "./listing.ts";
-import type { BackupPlace, BackupStorage } from "./place.ts";
+import type { DestinationClient, BackupStorage } from "./destination-client.ts";
 import { readBackup } from "./read-backup.ts";
 import { NotWhole, type ReadSnapshot } from "./read-snapshot.ts";
 import { readMetadata, type SnapshotMetadata } from "./snapshot-metadata.ts";
@@ -41,7 +41,7 @@ export type LastGoodSearch = {
   readonly name?: string | undefined;
   /** A snapshot whose metadata names another id is passed over. */
   readonly clusterId?: string | undefined;
-  /** Reads in place of `readBackup`, to keep the bytes too. An error of its own ends the search. */
+  /** Replaces `readBackup`, to keep the bytes too. An error of its own ends the search. */
   readonly verify?: (content: AsyncIterable<Uint8Array>, bytes: number | undefined) => Promise<ReadSnapshot>;
 };
 
@@ -65,9 +65,9 @@ type Offer = {
  * Finds the newest snapshot that verifies to its end. It reads one file after the other, the newest first, and calls no
  * Vault. Throws `aborted`, and `not-found` for an unknown destination.
  */
-export async function findLastGood(places: readonly BackupPlace[], search: LastGoodSearch): Promise<LastGood> {
-  const chosen = chosenPlaces(places, search);
-  const offers = await Promise.all(chosen.map(async (place) => await offerOf(place, search)));
+export async function findLastGood(clients: readonly DestinationClient[], search: LastGoodSearch): Promise<LastGood> {
+  const chosen = selectDestinations(clients, search);
+  const offers = await Promise.all(chosen.map(async (client) => await offerOf(client, search)));
   const { found, failed } = await tryNewestFirst(
     offers.flatMap(({ candidates }) => candidates),
     search,
@@ -108,10 +108,13 @@ function unreadOf({ candidates, ifExhausted }: Offer, failed: ReadonlyMap<Candid
   return [...doubts.slice(0, 1), ...(isExhausted ? [ifExhausted] : [])];
 }
 
-function chosenPlaces(places: readonly BackupPlace[], { destination }: LastGoodSearch): readonly BackupPlace[] {
-  const chosen = places.filter(({ name }) => destination === undefined || name === destination);
+function selectDestinations(
+  clients: readonly DestinationClient[],
+  { destination }: LastGoodSearch,
+): readonly DestinationClient[] {
+  const chosen = clients.filter(({ name }) => destination === undefined || name === destination);
   if (destination === undefined || chosen.length > 0) return chosen;
-  const names = places.map(({ name }) => name);
+  const names = clients.map(({ name }) => name);
   const advice = suggestion(destination, names) || `; there are: ${names.join(", ")}`;
   const message = `cannot look for a snapshot in "${destination}": no destination has this name${advice}`;
   throw new FailureError({ reason: "not-found", retryable: false, message });
@@ -125,8 +128,8 @@ const FLAWS: Readonly<Record<Flaw, string>> = {
   damaged: "is damaged",
 };
 
-async function offerOf(place: BackupPlace, { name, signal }: LastGoodSearch): Promise<Offer> {
-  const { name: destination, storage } = place;
+async function offerOf(client: DestinationClient, { name, signal }: LastGoodSearch): Promise<Offer> {
+  const { name: destination, storage } = client;
   if (storage === undefined) return { candidates: [] };
   if (name !== undefined) {
     const key = name.startsWith(storage.keyOf("")) ? name : storage.keyOf(name);
@@ -134,7 +137,7 @@ async function offerOf(place: BackupPlace, { name, signal }: LastGoodSearch): Pr
     return { candidates: [{ destination, storage, key, bytes: undefined, at }] };
   }
   try {
-    const { recent, objects, brokenSince = [], ignored } = await place.list(signal);
+    const { recent, objects, brokenSince = [], ignored } = await client.list(signal);
     const candidates: Candidate[] = [];
     for (const { name: key, sizeBytes: bytes, modifiedMs } of recent)
       candidates.push({

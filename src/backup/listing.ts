@@ -61,7 +61,7 @@ export type BackupReport = {
 
 /** Always covers the whole destination: an incomplete listing fails instead. */
 export type BackupListing = {
-  /** Only from a place that has no files to show. The other fields are then empty, and say NOTHING about backups. */
+  /** Only from a destination that has no files to show. The other fields are then empty, and say NOTHING about backups. */
   readonly report?: BackupReport;
   /** Number of finished backups, not counting `latest` pointers. */
   readonly objects: number;

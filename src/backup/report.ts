@@ -1,6 +1,6 @@
 import type { BackupListing, BackupReport } from "./listing.ts";
 
-/** The listing of a place that only reports: it shows no file. */
+/** The listing of a destination that only reports: it shows no file. */
 export function listingOfReport(report: BackupReport): BackupListing {
   return {
     report,

@@ -3,7 +3,7 @@ import { NoSuchObject } from "../cloud/object-failures.ts";
 import type { Timestamp } from "../lib/clock.ts";
 import { FailureError, toFailure } from "../lib/failure.ts";
 import { parseJson } from "../lib/json.ts";
-import type { BackupStorage } from "./place.ts";
+import type { BackupStorage } from "./destination-client.ts";
 import type { ReadSnapshot } from "./read-snapshot.ts";
 
 /** What lies in `NAME.json` beside a snapshot that sealwatch took. Keys that a later release adds are ignored. */

@@ -3,7 +3,7 @@ import type { ReadSnapshot } from "./read-snapshot.ts";
 import type { SnapshotOrigin } from "./snapshot-metadata.ts";
 
 /** Keeps the snapshots of one cluster. A snapshot is stored completely or not at all. */
-export type SnapshotPlace = {
+export type SnapshotStore = {
   readonly where: string;
   /** Throws `FailureError` if it is plain, without writing, that `save` would fail. */
   readonly check?: (options: { readonly signal: AbortSignal }) => Promise<void>;
@@ -25,7 +25,7 @@ type KeptSnapshot = Pick<ReadSnapshot, "bytes" | "sha256" | "index"> & { readonl
 /** Without a `destination`, the cluster's first one is meant. */
 type Options = { readonly signal: AbortSignal; readonly destination?: string | undefined };
 
-/** The `SnapshotPlace`s of all clusters, as the steps of runbooks use them. */
+/** The `SnapshotStore`s of all clusters, as the steps of runbooks use them. */
 export type SnapshotTarget = {
   /** Describes the destination; undefined if the cluster has no such one. */
   readonly describe: (cluster: string, destination?: string) => string | undefined;
@@ -40,18 +40,18 @@ export type SnapshotTarget = {
 };
 
 /**
- * `places` has each cluster's first destination, and `named` finds the others; without it, every name means the first.
+ * `stores` has each cluster's first destination, and `named` finds the others; without it, every name means the first.
  * `save` and `find` throw reason `refused` if there is none.
  */
 export function createSnapshotTarget(
-  places: ReadonlyMap<string, SnapshotPlace>,
-  named: (cluster: string, destination: string) => SnapshotPlace | undefined = (cluster) => places.get(cluster),
+  stores: ReadonlyMap<string, SnapshotStore>,
+  named: (cluster: string, destination: string) => SnapshotStore | undefined = (cluster) => stores.get(cluster),
 ): SnapshotTarget {
-  const lookUp = (cluster: string, destination: string | undefined): SnapshotPlace | undefined =>
-    destination === undefined ? places.get(cluster) : named(cluster, destination);
-  const placeOf = (cluster: string, { destination }: Options): SnapshotPlace => {
-    const place = lookUp(cluster, destination);
-    if (place !== undefined) return place;
+  const lookUp = (cluster: string, destination: string | undefined): SnapshotStore | undefined =>
+    destination === undefined ? stores.get(cluster) : named(cluster, destination);
+  const storeOf = (cluster: string, { destination }: Options): SnapshotStore => {
+    const store = lookUp(cluster, destination);
+    if (store !== undefined) return store;
     const why =
       destination === undefined
         ? "no destination is configured"
@@ -62,11 +62,11 @@ export function createSnapshotTarget(
   };
   return {
     describe: (cluster, destination) => lookUp(cluster, destination)?.where,
-    check: async (cluster, options) => await placeOf(cluster, options).check?.(options),
+    check: async (cluster, options) => await storeOf(cluster, options).check?.(options),
     save: async (cluster, name, content, options) =>
-      kept(name, await placeOf(cluster, options).save(plain(name), content, options)),
+      kept(name, await storeOf(cluster, options).save(plain(name), content, options)),
     find: async (cluster, name, options) => {
-      const found = await placeOf(cluster, options).find(plain(name), options);
+      const found = await storeOf(cluster, options).find(plain(name), options);
       return found === undefined ? undefined : kept(name, found);
     },
   };

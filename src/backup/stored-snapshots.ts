@@ -1,13 +1,13 @@
 import { NoSuchObject } from "../cloud/object-failures.ts";
 import { FailureError, toFailure } from "../lib/failure.ts";
 import { silentLogger, type Logger } from "../lib/logger.ts";
-import type { BackupStorage } from "./place.ts";
+import type { BackupStorage } from "./destination-client.ts";
 import { NotWhole, notWholeFailure, readSnapshot, type ReadSnapshot } from "./read-snapshot.ts";
 import { metadataOf, writeMetadata } from "./snapshot-metadata.ts";
-import type { SnapshotPlace } from "./snapshot-target.ts";
+import type { SnapshotStore } from "./snapshot-target.ts";
 
 /** Keeps snapshots in any storage. A snapshot is verified on its way in, and appears only if it is whole. */
-export function createStoredSnapshots(storage: BackupStorage, logger: Logger = silentLogger): SnapshotPlace {
+export function createStoredSnapshots(storage: BackupStorage, logger: Logger = silentLogger): SnapshotStore {
   const { where, keyOf } = storage;
   return {
     where,
@@ -18,7 +18,7 @@ export function createStoredSnapshots(storage: BackupStorage, logger: Logger = s
     save: async (name, content, { signal, origin }) => {
       try {
         const read = await writeVerified(storage, keyOf(name), content, signal);
-        // The snapshot is in place and needs no metadata for a restore, so this fails no step.
+        // The snapshot is stored and needs no metadata for a restore, so this fails no step.
         if (origin !== undefined)
           await writeMetadata(storage, keyOf(name), metadataOf(read, origin), { signal }).catch((error: unknown) =>
             logger.warn("a saved snapshot has no metadata", { snapshot: name, why: toFailure(error).message }),

@@ -4,7 +4,7 @@ import type { Clock, Timers, Timestamp } from "../lib/clock.ts";
 import { abortable } from "../lib/deadline.ts";
 import { silentLogger, type Logger } from "../lib/logger.ts";
 import type { BackupListing, BackupObject } from "./listing.ts";
-import type { BackupStorage } from "./place.ts";
+import type { BackupStorage } from "./destination-client.ts";
 import { applyVerifications, type Verification, type VerifiedListing } from "./verified-listing.ts";
 import { verifyObject } from "./verify-object.ts";
 

@@ -2,7 +2,7 @@ import type { Clock, Timers } from "../lib/clock.ts";
 import { formatDuration } from "../lib/duration.ts";
 import { FailureError, toFailure } from "../lib/failure.ts";
 import type { BackupObject } from "./listing.ts";
-import type { BackupStorage } from "./place.ts";
+import type { BackupStorage } from "./destination-client.ts";
 import { readBackup } from "./read-backup.ts";
 import { NotWhole } from "./read-snapshot.ts";
 import type { Verification } from "./verified-listing.ts";

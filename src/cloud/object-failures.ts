@@ -1,6 +1,6 @@
 import { FailureError } from "../lib/failure.ts";
 
-/** The place answers, but has no such object. A missing bucket has the reason `not-found` too, but is not this. */
+/** The destination responds, but has no such object. A missing bucket has the reason `not-found` too, but is not this. */
 export class NoSuchObject extends FailureError {
   constructor(message: string) {
     super({ reason: "not-found", retryable: false, message });

@@ -5,7 +5,7 @@ import { compilePattern } from "../runbook/pattern.ts";
 import { isSecretName } from "./secret-name.ts";
 import type { Call, CallOutput, CallProof } from "./sections/calls.ts";
 
-/** A place within one call, and what is wrong there. */
+/** A path within one call, and the error there. */
 export type Mistake = readonly [path: DocumentPath, message: string];
 
 /** Checks the outputs that a call takes from its response. */

@@ -4,7 +4,7 @@ import type { Config } from "./schema.ts";
 import { AZURE_SECRETS, type Azure } from "./sections/backup/azure.ts";
 import type { Gcs } from "./sections/backup/gcs.ts";
 
-/** Checks that each place at Google or Azure has one whole login. */
+/** Checks that each Google Cloud or Azure destination has one complete login. */
 export function checkClouds({ clusters }: Config): readonly ConfigProblem[] {
   const refuse = (path: DocumentPath, message: string | undefined): ConfigProblem[] =>
     message === undefined ? [] : [{ path, rule: "choice", severity: "error", message }];

@@ -2,7 +2,7 @@ import type { DocumentPath } from "../lib/document/positions.ts";
 import { suggestion } from "../lib/nearest.ts";
 import { NOBODY } from "../people/access/person.ts";
 import type { Config } from "./schema.ts";
-import { PLACE_KINDS, type Backup } from "./sections/backup/backup.ts";
+import { DESTINATION_KINDS, type Backup } from "./sections/backup/backup.ts";
 import type { AwsKeys } from "./sections/backup/s3.ts";
 import type { ClusterConfig } from "./sections/cluster.ts";
 import type { Slack } from "./sections/slack.ts";
@@ -169,8 +169,9 @@ export function loginsOf(clusters: Config["clusters"]): readonly Login[] {
 
 function checkBackup(backup: Backup, path: DocumentPath): ConfigProblem[] {
   const either = (kinds: readonly string[]) => kinds.map((kind) => `\`${kind}\``).join(" or ");
-  const given = PLACE_KINDS.filter((kind) => backup[kind] !== undefined);
-  if (given.length === 0) return [choiceProblem(path, `a backup needs a destination: give ${either(PLACE_KINDS)}`)];
+  const given = DESTINATION_KINDS.filter((kind) => backup[kind] !== undefined);
+  if (given.length === 0)
+    return [choiceProblem(path, `a backup needs a destination: give ${either(DESTINATION_KINDS)}`)];
   if (given.length > 1) return [choiceProblem(path, `keep ${either(given)}: a backup has one destination`)];
   const { s3 } = backup;
   return s3 === undefined ? [] : checkAwsKeys(s3, [...path, "s3"]);

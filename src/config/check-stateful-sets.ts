@@ -24,12 +24,13 @@ export function whyForeign(cluster: WithKubernetes, all: readonly WithKubernetes
     `the StatefulSet ${kubernetes.namespace}/${kubernetes.statefulSet} may be another cluster's, so sealwatch does not change it: ${why}; correct clusters[].kubernetes`;
   if (isElsewhere(cluster)) return because(`the nodes of ${cluster.name} are in namespace ${namespacesOf(cluster)[0]}`);
   const rival = all.find(
-    (other) => placeOf(other) === placeOf(cluster) && !isElsewhere(other) && !haveSameNodes(cluster, other),
+    (other) =>
+      statefulSetKey(other) === statefulSetKey(cluster) && !isElsewhere(other) && !haveSameNodes(cluster, other),
   );
   return rival && because(`cluster ${rival.name} names it too`);
 }
 
-function placeOf({ kubernetes }: WithKubernetes): string {
+function statefulSetKey({ kubernetes }: WithKubernetes): string {
   return [kubernetes?.kubeconfigFile, kubernetes?.namespace, kubernetes?.statefulSet].join();
 }
 

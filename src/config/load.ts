@@ -9,13 +9,13 @@ import { checkCalls } from "./check-calls.ts";
 import { checkClouds } from "./check-clouds.ts";
 import { checkKmsKeys } from "./check-kms-keys.ts";
 import { checkChoices, checkNames, checkSlack, type ConfigProblem } from "./check-config.ts";
-import { checkPlaces } from "./check-places.ts";
+import { checkDestinations } from "./check-destinations.ts";
 import { checkFiles } from "./check-files.ts";
 import { checkRestoreDrills } from "./check-restore-drill.ts";
 import { checkStatefulSets } from "./check-stateful-sets.ts";
 import { DEFAULT_CONFIG_FILE } from "./default-file.ts";
 import { configFromEnvironment, withEnvironment, withSavedToken, type Filled } from "./environment.ts";
-import { placeStore, resolvePaths } from "./paths.ts";
+import { resolveStorePath, resolvePaths } from "./paths.ts";
 import { diskReaders, type ConfigReaders } from "./readers.ts";
 import { Config } from "./schema.ts";
 import { chooseSecretSource } from "./sections/values.ts";
@@ -125,15 +125,15 @@ async function validate(
 ): Promise<Filled> {
   // A cluster with a bad address has no nodes. Reporting that as well would mislead.
   if (filled.problems.some(({ severity }) => severity === "error")) return filled;
-  const placed = await placeStore(filled.config.store, { file, address: filled.address, env, readers });
-  const config = { ...filled.config, store: placed.store };
+  const resolvedStore = await resolveStorePath(filled.config.store, { file, address: filled.address, env, readers });
+  const config = { ...filled.config, store: resolvedStore.store };
   // So that every subcommand recognises them in what people type.
   await Promise.all(config.access.people.map(async ({ token }) => await readPersonalToken(token, { env, readers })));
   const problems = [
     ...filled.problems,
-    ...placed.problems,
+    ...resolvedStore.problems,
     ...checkNames(config),
-    ...checkPlaces(config),
+    ...checkDestinations(config),
     ...checkStatefulSets(config.clusters),
     ...checkChoices(config),
     ...checkCalls(config),

@@ -156,7 +156,7 @@ export function directoriesOf({ clusters, exec, investigations }: Config): reado
     ...exec.map(({ directory }, index) => ({ path: ["exec", index, "directory"], value: directory })),
     // The first list creates the directory itself.
     { path: ["investigations", "directory"], value: investigations && dirname(investigations.directory) },
-  ].map((place) => ({ ...place, severity: "warning" }));
+  ].map((entry) => ({ ...entry, severity: "warning" }));
 }
 
 /** Only warnings: a volume may provide the program later, and it is checked again before approval is requested. */

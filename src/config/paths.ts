@@ -9,7 +9,7 @@ import { DEFAULT_STORE_PATH, isStoreFile, type StoreConfig } from "./sections/st
 
 /**
  * Recognises paths by the name of their key, so that a new key needs no entry here. `store.path` has its own rules
- * (`placeStore`), the keys of `slack.channels` are cluster names, and a schedule's inputs are its runbook's.
+ * (`resolveStorePath`), the keys of `slack.channels` are cluster names, and a schedule's inputs are its runbook's.
  * What a request sends is never a path of ours.
  */
 export function isPathKey(at: DocumentPath): boolean {
@@ -94,14 +94,15 @@ type StoreWorld = {
 };
 
 /** Gives the SQLite store an absolute path, and warns if that depends on the current folder. Creates no file. */
-export async function placeStore(
+export async function resolveStorePath(
   store: StoreConfig,
   world: StoreWorld,
 ): Promise<{ readonly store: StoreConfig; readonly problems: readonly ConfigProblem[] }> {
   const { path: written, postgres } = store;
   if (postgres !== undefined || (written !== undefined && (isAbsolute(written) || !isStoreFile(written))))
     return { store, problems: [] };
-  const { path, warning } = written === undefined ? await defaultPlace(world) : await relativePlace(written, world);
+  const { path, warning } =
+    written === undefined ? await defaultStorePath(world) : await relativeStorePath(written, world);
   return {
     store: { ...store, path, ...(written === undefined && { isDefault: true }) },
     problems: warning === undefined ? [] : [pathWarning(["store", "path"], warning)],
@@ -112,7 +113,7 @@ export async function placeStore(
  * Unlike other files, a store in the current folder wins over one beside the configuration, so that a stray file cannot
  * hide a service's runs.
  */
-async function relativePlace(written: string, { file = "", readers }: StoreWorld): Promise<ChosenPath> {
+async function relativeStorePath(written: string, { file = "", readers }: StoreWorld): Promise<ChosenPath> {
   const { exists, isWritable } = readers;
   const beside = resolve(dirname(file), written);
   const canBeBeside = (await exists(beside)) || (await isWritable(dirname(beside)));
@@ -120,7 +121,7 @@ async function relativePlace(written: string, { file = "", readers }: StoreWorld
   return isHere && resolve(written) !== beside ? fromCurrentFolder(written, beside) : { path: beside };
 }
 
-async function defaultPlace(world: StoreWorld): Promise<ChosenPath> {
+async function defaultStorePath(world: StoreWorld): Promise<ChosenPath> {
   const { env, readers } = world;
   if (await readers.exists(DEFAULT_STORE_PATH)) {
     const path = resolve(DEFAULT_STORE_PATH);

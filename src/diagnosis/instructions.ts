@@ -140,8 +140,8 @@ export function objectToLoss(evaluation: Evaluation, names: readonly string[]): 
 function unplaced({ nodes, topology: { seats } }: Evaluation, names: readonly string[]): number {
   if (names.length === 0) return 1;
   const isNode = (name: string): boolean => viewOf(nodes, name) !== undefined;
-  const areAllPlaced = seats.every(({ name }) => isNode(name));
-  return names.filter((name) => seats.every((seat) => seat.name !== name) && !(areAllPlaced && isNode(name))).length;
+  const areAllMatched = seats.every(({ name }) => isNode(name));
+  return names.filter((name) => seats.every((seat) => seat.name !== name) && !(areAllMatched && isNode(name))).length;
 }
 
 /** The data of a stopped node counts too: it may go only while the others serve without it. */

@@ -73,7 +73,7 @@ export type Observation = {
 };
 
 export function viewCluster(
-  cluster: Pick<VaultCluster, "name" | "knownIdentity" | "expectedNodes"> & Placed,
+  cluster: Pick<VaultCluster, "name" | "knownIdentity" | "expectedNodes"> & ClusterPlacement,
   probes: readonly NodeProbe[],
   at: Timestamp,
 ): Observation {
@@ -88,9 +88,13 @@ export function viewCluster(
   };
 }
 
-type Placed = Pick<VaultCluster, "oneAddress" | "runsInPods" | "discovery">;
+type ClusterPlacement = Pick<VaultCluster, "oneAddress" | "runsInPods" | "discovery">;
 
-export function viewPlacement({ oneAddress, runsInPods, discovery }: Placed): Pick<Observation, "entry" | "pods"> {
+export function viewPlacement({
+  oneAddress,
+  runsInPods,
+  discovery,
+}: ClusterPlacement): Pick<Observation, "entry" | "pods"> {
   const found = discovery?.kind === "kubernetes" && !discovery.status().stale ? discovery.nodes() : undefined;
   const existing = found
     ?.filter(({ missing }) => missing === undefined || missing.hasPod === true)

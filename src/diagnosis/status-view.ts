@@ -62,7 +62,7 @@ export type ProblemView = Pick<FoundProblem, "severity" | "node" | "says" | "det
   readonly hasProhibition?: true;
   /** Such as "for 1m 22s". */
   readonly age: string;
-  /** `helps` plus the runbook's name, for places that cannot link to it. */
+  /** `helps` plus the runbook's name, for interfaces that cannot link to it. */
   readonly advice: string;
 };
 

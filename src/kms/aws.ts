@@ -221,7 +221,7 @@ function verdictOnLogin(error: unknown, { roleArn }: AwsKeyOptions): Verdict {
 }
 
 function cannot({ verb }: Task, { keyId, region, endpoint }: AwsKeyOptions, [reason, why, advice]: Verdict) {
-  const place = endpoint === undefined ? region : `${region} at ${new URL(endpoint).host}`;
-  const message = `cannot ${verb} key ${keyId} in AWS KMS ${place}: ${why}; ${advice}`;
+  const location = endpoint === undefined ? region : `${region} at ${new URL(endpoint).host}`;
+  const message = `cannot ${verb} key ${keyId} in AWS KMS ${location}: ${why}; ${advice}`;
   return new FailureError({ reason, message, retryable: TRANSIENT.has(reason) });
 }

@@ -1,5 +1,5 @@
 import type { Timestamp } from "../lib/clock.ts";
-import type { Grant, SelfHealer, WorkloadPlace } from "../lib/kubernetes-role.ts";
+import type { Grant, SelfHealer, WorkloadLocation } from "../lib/kubernetes-role.ts";
 
 /** Without `timeoutMs` a request has ten seconds. */
 export type Options = { readonly signal: AbortSignal; readonly timeoutMs?: number };
@@ -34,7 +34,7 @@ export type Workload = {
   readonly change: (change: Change, options: Options) => Promise<void>;
 };
 
-export type WorkloadSettings = WorkloadPlace & {
+export type WorkloadSettings = WorkloadLocation & {
   readonly dataVolume: string;
   readonly readOnly: boolean;
   /** Why the StatefulSet may be another cluster's. It is then not changed. */

@@ -48,23 +48,25 @@ export const SELF_HEALER_RESOURCES = {
   operator: { apiGroup: "apps", resource: "deployments/scale" },
 } as const satisfies Record<SelfHealer["kind"], Omit<Permission, "verb">>;
 
-export type WorkloadPlace = {
+export type WorkloadLocation = {
   readonly namespace: string;
   readonly statefulSet: string;
   readonly selfHealing: readonly SelfHealer[];
 };
 
-export function grantsFor(needs: readonly KubernetesNeed[], place: WorkloadPlace): readonly Grant[] {
+export function grantsFor(needs: readonly KubernetesNeed[], location: WorkloadLocation): readonly Grant[] {
   return needs.flatMap((need): readonly Grant[] => {
     if (need.on === "self-healers")
-      return place.selfHealing.map(({ kind, ...object }) => ({
+      return location.selfHealing.map(({ kind, ...object }) => ({
         verb: need.verb,
         ...SELF_HEALER_RESOURCES[kind],
         ...object,
       }));
     const { on, ...permission } = need;
     if (on === "cluster") return [permission];
-    return [{ ...permission, namespace: place.namespace, ...(on === "stateful-set" && { name: place.statefulSet }) }];
+    return [
+      { ...permission, namespace: location.namespace, ...(on === "stateful-set" && { name: location.statefulSet }) },
+    ];
   });
 }
 

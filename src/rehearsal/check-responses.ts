@@ -26,7 +26,7 @@ export function checkResponses(file: RunbookTestFile, own: OwnCalls): readonly P
     ...file.tests.flatMap((test, index) => [
       ...list(test.answers, ["tests", index]),
       ...changes(test.cluster.faults, ["tests", index, "cluster", "faults"]),
-      ...test.changes.flatMap((change, place) => changes(change.do, ["tests", index, "changes", place, "do"])),
+      ...test.changes.flatMap((change, position) => changes(change.do, ["tests", index, "changes", position, "do"])),
     ]),
   ];
 }

@@ -2,7 +2,7 @@ import { isExplicit } from "./assembly/marks.ts";
 import type { CompiledCheck, CompiledStep } from "./compiled.ts";
 import { elementTypeOf } from "./expression/environment.ts";
 import type { Names } from "./expression/expand-names.ts";
-import { createPlaceCompiler, type PlaceCompiler } from "./places.ts";
+import { createFieldCompiler, type FieldCompiler } from "./field-compiler.ts";
 import type { Scope, ValueType } from "./expression/types.ts";
 import type { CompiledRemedy } from "./remedy.ts";
 import type { CausesStep, CheckStep, DoStep, ForEachStep, ManualStep, Runbook, Step, WaitStep } from "./schema.ts";
@@ -11,7 +11,7 @@ import { asidesOf, ownGoalSteps, ownSteps, type OwnStep } from "./steps.ts";
 
 /** A compiled step with its expressions and their problems. Do NOT run it if there are problems. */
 export type StepCompilation = OwnStep &
-  Pick<PlaceCompiler, "places" | "lists" | "problems"> & { readonly compiled: CompiledStep };
+  Pick<FieldCompiler, "positions" | "lists" | "problems"> & { readonly compiled: CompiledStep };
 
 type Scopes = { readonly before: Scope; readonly after: Scope };
 
@@ -69,20 +69,20 @@ function withNames(text: string, names: Names): string {
 }
 
 function compileStep(own: OwnStep, scopes: Scopes, runbook: Runbook): StepCompilation {
-  const places = createPlaceCompiler(own.at, runbook.names ?? {});
+  const compiler = createFieldCompiler(own.at, runbook.names ?? {});
   const { id, title, when, onFailure, warning } = own.step;
-  const asides = asidesOf(own.step).map(([key, text]) => [key, places.text([key], text, scopes.before)] as const);
+  const asides = asidesOf(own.step).map(([key, text]) => [key, compiler.text([key], text, scopes.before)] as const);
   const common = {
     id,
-    title: title === undefined ? undefined : places.template(["title"], title, scopes.before),
-    when: when === undefined ? undefined : places.condition(["when"], when, scopes.before),
+    title: title === undefined ? undefined : compiler.template(["title"], title, scopes.before),
+    when: when === undefined ? undefined : compiler.condition(["when"], when, scopes.before),
     onFailure,
     explicit: isExplicit(runbook, own.step),
     warning,
     ...(asides.length > 0 && { asides }),
   };
-  const compiled = { ...common, ...compileKind(own.step, places, scopes) };
-  return { ...own, compiled, places: places.places, lists: places.lists, problems: places.problems };
+  const compiled = { ...common, ...compileKind(own.step, compiler, scopes) };
+  return { ...own, compiled, positions: compiler.positions, lists: compiler.lists, problems: compiler.problems };
 }
 
 type KindOf<S> = S extends CompiledStep
@@ -90,121 +90,126 @@ type KindOf<S> = S extends CompiledStep
   : never;
 
 // oxlint-disable-next-line complexity -- one line a kind
-function compileKind(step: Step, places: PlaceCompiler, scopes: Scopes): KindOf<CompiledStep> {
+function compileKind(step: Step, compiler: FieldCompiler, scopes: Scopes): KindOf<CompiledStep> {
   const { before } = scopes;
-  if ("check" in step) return compileCheck(step, places, scopes);
-  if ("wait" in step) return compileWait(step, places, scopes);
-  if ("do" in step) return compileDo(step, places, scopes);
-  if ("causes" in step) return compileCauses(step, places, before);
-  if ("ask" in step) return { kind: "ask", text: places.text(["ask"], step.ask, before), answer: step.answer };
-  if ("manual" in step) return compileManual(step, places, scopes);
+  if ("check" in step) return compileCheck(step, compiler, scopes);
+  if ("wait" in step) return compileWait(step, compiler, scopes);
+  if ("do" in step) return compileDo(step, compiler, scopes);
+  if ("causes" in step) return compileCauses(step, compiler, before);
+  if ("ask" in step) return { kind: "ask", text: compiler.text(["ask"], step.ask, before), answer: step.answer };
+  if ("manual" in step) return compileManual(step, compiler, scopes);
   if ("include" in step)
-    return { kind: "include", runbook: step.include, with: places.with(["with"], step.with, before) };
-  if ("forEach" in step) return { kind: "forEach", list: places.list(["forEach"], step.forEach, before), as: step.as };
-  return { kind: "say", say: places.text(["say"], step.say, before) };
+    return { kind: "include", runbook: step.include, with: compiler.with(["with"], step.with, before) };
+  if ("forEach" in step)
+    return { kind: "forEach", list: compiler.list(["forEach"], step.forEach, before), as: step.as };
+  return { kind: "say", say: compiler.text(["say"], step.say, before) };
 }
 
-function compileCheck(step: CheckStep, places: PlaceCompiler, { before, after }: Scopes): KindOf<CompiledStep> {
+function compileCheck(step: CheckStep, compiler: FieldCompiler, { before, after }: Scopes): KindOf<CompiledStep> {
   const { expect, shows, otherwise } = step;
   return {
     kind: "check",
     call: step.check,
-    with: places.with(["with"], step.with, before),
-    expect: expect === undefined ? undefined : places.condition(["expect"], expect, after),
-    ...compileShows(shows, places, after),
+    with: compiler.with(["with"], step.with, before),
+    expect: expect === undefined ? undefined : compiler.condition(["expect"], expect, after),
+    ...compileShows(shows, compiler, after),
     otherwise:
       otherwise === undefined
         ? undefined
-        : { ...otherwise, finish: otherwise.finish, say: places.text(["otherwise", "say"], otherwise.say, after) },
+        : { ...otherwise, finish: otherwise.finish, say: compiler.text(["otherwise", "say"], otherwise.say, after) },
   };
 }
 
 function compileShows(
   shows: CheckStep["shows"],
-  places: PlaceCompiler,
+  compiler: FieldCompiler,
   scope: Scope,
 ): Pick<CompiledCheck, "shows" | "showsNo"> {
   if (shows === undefined) return { shows: undefined, showsNo: undefined };
   if (typeof shows === "string" || Array.isArray(shows))
-    return { shows: places.text(["shows"], shows, scope), showsNo: undefined };
+    return { shows: compiler.text(["shows"], shows, scope), showsNo: undefined };
   if ("both" in shows) {
-    const both = places.text(["shows", "both"], shows.both, scope);
+    const both = compiler.text(["shows", "both"], shows.both, scope);
     return { shows: both, showsNo: both };
   }
   return {
-    shows: places.text(["shows", "yes"], shows.yes, scope),
-    showsNo: places.text(["shows", "no"], shows.no, scope),
+    shows: compiler.text(["shows", "yes"], shows.yes, scope),
+    showsNo: compiler.text(["shows", "no"], shows.no, scope),
   };
 }
 
-function compileWait(step: WaitStep, places: PlaceCompiler, { before, after }: Scopes): KindOf<CompiledStep> {
+function compileWait(step: WaitStep, compiler: FieldCompiler, { before, after }: Scopes): KindOf<CompiledStep> {
   return {
     kind: "wait",
     call: step.wait,
-    with: places.with(["with"], step.with, before),
-    until: places.condition(["until"], step.until, after),
-    progress: step.progress === undefined ? undefined : places.text(["progress"], step.progress, after),
+    with: compiler.with(["with"], step.with, before),
+    until: compiler.condition(["until"], step.until, after),
+    progress: step.progress === undefined ? undefined : compiler.text(["progress"], step.progress, after),
     everyMs: step.every,
     timeoutMs: step.timeout,
   };
 }
 
-function compileDo(step: DoStep, places: PlaceCompiler, { before, after }: Scopes): KindOf<CompiledStep> {
+function compileDo(step: DoStep, compiler: FieldCompiler, { before, after }: Scopes): KindOf<CompiledStep> {
   return {
     kind: "do",
     call: step.do,
-    with: places.with(["with"], step.with, before),
+    with: compiler.with(["with"], step.with, before),
     gate: step.gate,
-    shows: step.shows === undefined ? undefined : places.text(["shows"], step.shows, after),
+    shows: step.shows === undefined ? undefined : compiler.text(["shows"], step.shows, after),
   };
 }
 
-function compileCauses({ causes, none }: CausesStep, places: PlaceCompiler, scope: Scope): KindOf<CompiledStep> {
+function compileCauses({ causes, none }: CausesStep, compiler: FieldCompiler, scope: Scope): KindOf<CompiledStep> {
   return {
     kind: "causes",
     rows: causes.map(({ subject, sentences }) => ({
       subject,
-      ...places.chains(["causes", subject], sentences, scope),
+      ...compiler.chains(["causes", subject], sentences, scope),
     })),
-    none: places.text(["none"], none, scope),
+    none: compiler.text(["none"], none, scope),
   };
 }
 
-function compileManual(step: ManualStep, places: PlaceCompiler, { before, after }: Scopes): KindOf<CompiledStep> {
+function compileManual(step: ManualStep, compiler: FieldCompiler, { before, after }: Scopes): KindOf<CompiledStep> {
   const { watch, textFirst, secrets } = step;
   return {
     kind: "manual",
-    textFirst: typeof textFirst === "string" ? places.condition(["textFirst"], textFirst, before) : textFirst,
-    secrets: typeof secrets === "string" ? places.condition(["secrets"], secrets, before) : secrets,
-    ...(step.remedy && { remedy: compileRemedy(step.remedy, places, before) }),
-    text: places.text(["manual"], step.manual, before),
-    commands: places.chains(["commands"], step.commands, before),
+    textFirst: typeof textFirst === "string" ? compiler.condition(["textFirst"], textFirst, before) : textFirst,
+    secrets: typeof secrets === "string" ? compiler.condition(["secrets"], secrets, before) : secrets,
+    ...(step.remedy && { remedy: compileRemedy(step.remedy, compiler, before) }),
+    text: compiler.text(["manual"], step.manual, before),
+    commands: compiler.chains(["commands"], step.commands, before),
     watch:
       watch === undefined
         ? undefined
         : {
             call: watch.check,
-            with: places.with(["watch", "with"], watch.with, before),
-            until: places.condition(["watch", "until"], watch.until, after),
+            with: compiler.with(["watch", "with"], watch.with, before),
+            until: compiler.condition(["watch", "until"], watch.until, after),
             progress:
-              watch.progress === undefined ? undefined : places.text(["watch", "progress"], watch.progress, after),
+              watch.progress === undefined ? undefined : compiler.text(["watch", "progress"], watch.progress, after),
             everyMs: watch.every,
           },
   };
 }
 
-function compileRemedy(remedy: NonNullable<ManualStep["remedy"]>, places: PlaceCompiler, scope: Scope): CompiledRemedy {
+function compileRemedy(
+  remedy: NonNullable<ManualStep["remedy"]>,
+  compiler: FieldCompiler,
+  scope: Scope,
+): CompiledRemedy {
   const { kind, when, node, outage = false, despite, irreversible, typed } = remedy;
   return {
     kind,
-    when: when === undefined ? undefined : places.condition(["remedy", "when"], when, scope),
-    node: node === undefined ? undefined : places.template(["remedy", "node"], node, scope),
-    outage: typeof outage === "string" ? places.condition(["remedy", "outage"], outage, scope) : outage,
+    when: when === undefined ? undefined : compiler.condition(["remedy", "when"], when, scope),
+    node: node === undefined ? undefined : compiler.template(["remedy", "node"], node, scope),
+    outage: typeof outage === "string" ? compiler.condition(["remedy", "outage"], outage, scope) : outage,
     despite,
-    typed: typeof typed === "string" ? places.condition(["remedy", "typed"], typed, scope) : typed,
+    typed: typeof typed === "string" ? compiler.condition(["remedy", "typed"], typed, scope) : typed,
     irreversible:
       typeof irreversible === "string"
-        ? places.template(["remedy", "irreversible"], irreversible, scope)
+        ? compiler.template(["remedy", "irreversible"], irreversible, scope)
         : irreversible,
   };
 }

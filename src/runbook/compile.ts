@@ -1,7 +1,7 @@
 import { compileSteps, type StepCompilation } from "./compile-step.ts";
 import type { CompiledRunbook, CompiledStep } from "./compiled.ts";
 import { createGivesCompiler, type GivesCompiler } from "./gives.ts";
-import type { RunbookProblem } from "./places.ts";
+import type { RunbookProblem } from "./field-compiler.ts";
 import type { Runbook } from "./schema.ts";
 import { calledBy, type Declarations } from "./scope.ts";
 import { childPath, type RunbookWithIncludes } from "./steps.ts";
@@ -56,7 +56,11 @@ function bookOf(step: CompiledStep, included: RunbookWithIncludes["included"]): 
   return inner === undefined ? [] : [inner];
 }
 
-type Place = { readonly book: Runbook; readonly prefix: string | undefined; readonly around: readonly Runbook[] };
+type IncludeContext = {
+  readonly book: Runbook;
+  readonly prefix: string | undefined;
+  readonly around: readonly Runbook[];
+};
 type Expansion = {
   readonly included: RunbookWithIncludes["included"];
   readonly gives: GivesCompiler;
@@ -64,7 +68,11 @@ type Expansion = {
 };
 
 /** Registers a runbook's steps under `prefix`, and those of its includes below them. */
-function* expand(books: Books, { book, prefix, around }: Place, expansion: Expansion): Generator<RunbookProblem> {
+function* expand(
+  books: Books,
+  { book, prefix, around }: IncludeContext,
+  expansion: Expansion,
+): Generator<RunbookProblem> {
   for (const { path, compiled, onCancel, at } of books.get(book) ?? []) {
     // Only a whole run can be aborted, so the `onCancel` of an included runbook never runs.
     if (onCancel && prefix !== undefined) continue;

@@ -65,7 +65,7 @@ export function cleanText(text: string): string {
   return redact(plain(text));
 }
 
-/** The links and blocks that were taken out of a text, in order. `LINK` and `BLOCK` hold their places. */
+/** The links and blocks that were taken out of a text, in order. `LINK` and `BLOCK` are their placeholders. */
 type Taken = { readonly links: Link[]; readonly blocks: Block[] };
 
 /** A piece that is a string is foreign. Every piece must have passed `cleanText`. */

@@ -1,7 +1,7 @@
 import type { Expression } from "./expression/compile-expression.ts";
 import { valueTypeOf } from "./expression/environment.ts";
 import type { ValueType } from "./expression/types.ts";
-import { createPlaceCompiler, type ExpressionPlace, type RunbookProblem } from "./places.ts";
+import { createFieldCompiler, type ExpressionPosition, type RunbookProblem } from "./field-compiler.ts";
 import type { Runbook } from "./schema.ts";
 import { scopeOf, type Declarations } from "./scope.ts";
 
@@ -10,7 +10,7 @@ export type CompiledGives = {
   readonly expressions: Readonly<Record<string, Expression>>;
   readonly types: Readonly<Record<string, ValueType>>;
   readonly problems: readonly RunbookProblem[];
-  readonly places: readonly ExpressionPlace[];
+  readonly positions: readonly ExpressionPosition[];
 };
 
 export type GivesCompiler = {
@@ -19,7 +19,7 @@ export type GivesCompiler = {
   readonly typesOf: (id: string) => CompiledGives["types"];
 };
 
-const NOTHING: CompiledGives = { expressions: {}, types: {}, problems: [], places: [] };
+const NOTHING: CompiledGives = { expressions: {}, types: {}, problems: [], positions: [] };
 
 /** Compiles each runbook's `gives` once. An include that closes a circle gives nothing; the linter refuses it. */
 export function createGivesCompiler(
@@ -36,12 +36,12 @@ export function createGivesCompiler(
     if (held !== undefined) return held;
     known.set(runbook, NOTHING);
     const scope = scopeOf({ before: runbook.steps, loops: [] }, { runbook, declarations, items: new Map(), typesOf });
-    const { value, problems, places } = createPlaceCompiler(["gives"], runbook.names ?? {});
+    const { value, problems, positions } = createFieldCompiler(["gives"], runbook.names ?? {});
     const compiled = Object.entries(runbook.gives ?? {}).map(
       ([name, text]) => [name, value([name], text, scope)] as const,
     );
     const types = Object.fromEntries(compiled.map(([name, { type }]) => [name, valueTypeOf(type, scope)]));
-    const gives = { expressions: Object.fromEntries(compiled), types, problems, places };
+    const gives = { expressions: Object.fromEntries(compiled), types, problems, positions };
     known.set(runbook, gives);
     return gives;
   };

@@ -12,7 +12,7 @@ import { compileSteps } from "./compile-step.ts";
 import { createGivesCompiler } from "./gives.ts";
 import { EMPTY_LIBRARY } from "./library.ts";
 import { checkSize, chooseStepSchema, MAX_CHARACTERS, type ParsedRunbook } from "./parse.ts";
-import type { RunbookProblem } from "./places.ts";
+import type { RunbookProblem } from "./field-compiler.ts";
 import { deadButton } from "./rules/buttons.ts";
 import { actionInCheck, unknownAction, withInputs } from "./rules/calls.ts";
 import { loopTooDeep, onCancelRule, unreachableStep } from "./rules/control-flow.ts";
@@ -89,7 +89,7 @@ export function lintRunbook(
   declarations: Declarations,
   surroundings: LintSurroundings = {},
 ): readonly Finding[] {
-  const { runbook, placed, mistakes } = parsed;
+  const { runbook, assembledSteps, mistakes } = parsed;
   // Steps are missing then, and the rules would only report what follows from that.
   if (mistakes.length > 0) return distinct(mistakes);
   const { library = EMPTY_LIBRARY, groups, counts = () => true } = surroundings;
@@ -98,7 +98,7 @@ export function lintRunbook(
   const subject: LintSubject = { runbook, declarations, compilations, gives: of(runbook), library, groups };
   const findings = rules.flatMap((rule) =>
     [...first(MAX_FINDINGS_PER_RULE, rule.check(subject))].flatMap((problem) => {
-      const traced = traceBack({ source: parsed, at: [], inner: placed }, rule.name, problem);
+      const traced = traceBack({ source: parsed, at: [], inner: assembledSteps }, rule.name, problem);
       if (traced === undefined) return [];
       const path = [...traced.at, ...traced.problem.path];
       return counts({ ...problem, path }, rule.name) ? [findingAt(traced, rule.name, traced.problem)] : [];

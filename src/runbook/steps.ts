@@ -75,12 +75,12 @@ export function asidesOf(step: { readonly [key in AsideKey]?: Text | undefined }
   return ASIDE_KEYS.flatMap((key) => (step[key] === undefined ? [] : [[key, step[key]] as const]));
 }
 
-type PlacedStep = { readonly path: string; readonly step: Step };
+type StepWithPath = { readonly path: string; readonly step: Step };
 
 /**
  * Every step with its definition path, including those in loops, includes and `onCancel`. A block precedes its steps.
  */
-export function allSteps({ runbook, included }: RunbookWithIncludes): readonly PlacedStep[] {
+export function allSteps({ runbook, included }: RunbookWithIncludes): readonly StepWithPath[] {
   return [
     ...allStepsIn(runbook.steps, "", included),
     ...allStepsIn(runbook.onCancel?.steps ?? [], `${CANCEL}.`, included),
@@ -96,19 +96,19 @@ function allStepsIn(
   steps: readonly Step[],
   prefix: string,
   included: RunbookWithIncludes["included"],
-): readonly PlacedStep[] {
+): readonly StepWithPath[] {
   return steps.flatMap((step) => {
     const path = `${prefix}${step.id}`;
     return [{ path, step }, ...allStepsIn(stepsInside(step, included), `${path}.`, included)];
   });
 }
 
-/** A step of one file, with its place and its surroundings. */
+/** A step of one file, with its position and context. */
 export type OwnStep = {
   readonly step: Step;
   /** Its definition path. */
   readonly path: string;
-  /** Its place in the YAML document. */
+  /** Its position in the YAML document. */
   readonly at: DocumentPath;
   /** The loops that it is in, outermost first. */
   readonly loops: readonly ForEachStep[];

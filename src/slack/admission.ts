@@ -48,7 +48,7 @@ const Id = z.string().nullish();
 
 const Author = z.object({ user: Id.catch(undefined), user_team: Id, team: Id.catch(undefined) });
 
-/** Slack names the workspace and the organisation in different places, depending on the kind of payload. */
+/** Slack names the workspace and the organisation in different fields, depending on the kind of payload. */
 const Origin = z.object({
   team_id: Id,
   enterprise_id: Id,
@@ -62,12 +62,12 @@ type Origin = z.infer<typeof Origin>;
 
 /**
  * Decides from the payload alone, where possible. CAUTION: a click, a form or an event names the app's organisation
- * even when a visitor acts through Slack Connect. Only a slash command names the place where it was typed.
+ * even when a visitor acts through Slack Connect. Only a slash command names where it was typed.
  */
 export function whose(body: unknown, self: Identity | undefined): Whose | Undecided {
   const read = Origin.safeParse(body);
   if (self === undefined || !read.success) return "unknown";
-  if (!isOurPlace(read.data, self)) return "foreign";
+  if (!isOurWorkspace(read.data, self)) return "foreign";
   const { memberId, teamId } = actorOf(read.data);
   // A slash command, or an event about the app itself.
   if (memberId === undefined) return "ours";
@@ -75,7 +75,7 @@ export function whose(body: unknown, self: Identity | undefined): Whose | Undeci
   return self.enterpriseId === undefined ? "foreign" : { memberId };
 }
 
-function isOurPlace(origin: Origin, { teamId, enterpriseId }: Identity): boolean {
+function isOurWorkspace(origin: Origin, { teamId, enterpriseId }: Identity): boolean {
   const { team, enterprise, authorizations } = origin;
   const installed = (authorizations ?? []).map((each) => each.enterprise_id);
   const organisations = [origin.enterprise_id, enterprise?.id, team?.enterprise_id, ...installed];

@@ -4,7 +4,7 @@ import { inputsFor } from "../runbook/request/targets.ts";
 import type { Bot } from "./bot.ts";
 import type { Prefill } from "./render/start-button.ts";
 
-/** A runbook, aimed at the place of a problem. */
+/** A runbook, prefilled with the cluster and node of a problem. */
 export type Fix = Required<Pick<Prefill, "id" | "inputs">> & { readonly title: string };
 
 type Trouble = { readonly runbook?: string | undefined; readonly node?: string | undefined };

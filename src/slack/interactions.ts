@@ -3,7 +3,7 @@ import { toFailure } from "../lib/failure.ts";
 import { findSecret, redact } from "../lib/secret.ts";
 import { sha256 } from "../lib/sha256.ts";
 import type { Actor } from "../people/access/person.ts";
-import { FormMetadata, placeOf, readMetadata, type Outcome } from "./actions/form.ts";
+import { FormMetadata, locationOf, readMetadata, type Outcome } from "./actions/form.ts";
 import { BUTTONS, MODALS } from "./actions/registry.ts";
 import { handleSuggestion, type Suggestions } from "./actions/search.ts";
 import { claim, isFor, ReplayedError, stampForms, workspaceRefusal, type Admission } from "./admission.ts";
@@ -13,7 +13,7 @@ import { say, type Content } from "./render/content.ts";
 import { escape } from "./render/mrkdwn.ts";
 import { handleEvent } from "./events.ts";
 import { COMMAND, unnumbered } from "./ids.ts";
-import type { Place } from "./outgoing.ts";
+import type { MessageLocation } from "./outgoing.ts";
 import { ClickBody, CommandBody, SubmitBody } from "./payloads.ts";
 import { secretRefusal } from "./secrets.ts";
 import { within } from "./timing.ts";
@@ -103,8 +103,8 @@ async function handleClick(listening: Listening, body: unknown): Promise<void> {
   const clicked = ClickBody.parse(body);
   const { user, actions, trigger_id: triggerId, view } = clicked;
   const [action] = actions;
-  const place = placeOfClick(clicked, listening.bot.channel);
-  const ways = replyMethods(listening.bot, clicked, place);
+  const location = locationOfClick(clicked, listening.bot.channel);
+  const ways = replyMethods(listening.bot, clicked, location);
   const interaction = { body, what: action?.action_id ?? "click", id: `click:${triggerId}`, slackId: user.id, ways };
   await handleInteraction(listening, interaction, async (bot, identify) => {
     const handler = action === undefined ? undefined : handlerOf(BUTTONS, unnumbered(action.action_id));
@@ -118,7 +118,7 @@ async function handleClick(listening: Listening, body: unknown): Promise<void> {
       slackId: user.id,
       value,
       triggerId,
-      place,
+      location,
       ...(view && { form: view }),
     });
     return text === undefined ? undefined : say(text);
@@ -130,7 +130,7 @@ async function handleClick(listening: Listening, body: unknown): Promise<void> {
  * (whose `thread_ts` is its own ts), or on a reply that is also shown in the channel, gets its response in the channel.
  * A click on an ephemeral message comes without `message`; its thread is in `container`.
  */
-function placeOfClick({ channel, message, container }: ClickBody, fallback: string): Place {
+function locationOfClick({ channel, message, container }: ClickBody, fallback: string): MessageLocation {
   const threadTs = message?.thread_ts ?? container?.thread_ts;
   const isInChannel = threadTs === message?.ts || message?.subtype === "thread_broadcast";
   return { channel: channel?.id ?? fallback, threadTs: isInChannel ? undefined : threadTs };
@@ -140,10 +140,10 @@ function placeOfClick({ channel, message, container }: ClickBody, fallback: stri
 function replyMethods(
   { outgoing }: Bot,
   { user, channel, response_url: url }: ClickBody,
-  place: Place,
+  location: MessageLocation,
 ): readonly Way[] {
   const ways: Way[] = [];
-  if (channel !== undefined) ways.push(async (content) => await outgoing.whisper(place, user.id, content));
+  if (channel !== undefined) ways.push(async (content) => await outgoing.whisper(location, user.id, content));
   if (url !== undefined) ways.push(async (content) => await outgoing.respond(url, content));
   return [...ways, async (content) => await outgoing.direct(user.id, content)];
 }
@@ -301,9 +301,9 @@ async function replyWithOutcome(bot: Bot, { user, view }: SubmitBody, outcome: O
   const text = "errors" in outcome ? Object.values(outcome.errors).map(escape).join("\n") : outcome.say;
   if (text === undefined) return;
   const metadata = readMetadata(view.private_metadata);
-  const place = metadata === undefined ? { channel: bot.channel, threadTs: undefined } : placeOf(metadata);
+  const location = metadata === undefined ? { channel: bot.channel, threadTs: undefined } : locationOf(metadata);
   await reply(bot, say(text), [
-    async (content) => await bot.outgoing.whisper(place, user.id, content),
+    async (content) => await bot.outgoing.whisper(location, user.id, content),
     async (content) => await bot.outgoing.direct(user.id, content),
   ]);
 }

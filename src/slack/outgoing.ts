@@ -2,7 +2,7 @@ import type { types } from "@slack/bolt";
 import type { Content } from "./render/content.ts";
 
 /** A channel, and optionally a thread in it. */
-export type Place = { readonly channel: string; readonly threadTs: string | undefined };
+export type MessageLocation = { readonly channel: string; readonly threadTs: string | undefined };
 
 /** An open modal; `hash` changes with every update. */
 export type OpenedView = { readonly id: string; readonly hash: string };
@@ -30,13 +30,18 @@ export type Identity = {
  */
 export type Outgoing = {
   /** `chat.postMessage`; returns the ts. `findKeys` can find the message again by its keys. */
-  readonly post: (place: Place, keys: readonly string[], content: Content, broadcast: boolean) => Promise<string>;
+  readonly post: (
+    location: MessageLocation,
+    keys: readonly string[],
+    content: Content,
+    broadcast: boolean,
+  ) => Promise<string>;
   /** `chat.update` */
   readonly update: (channel: string, ts: string, content: Content) => Promise<void>;
   /** A direct message (`chat.postMessage` to a member id). */
   readonly direct: (userId: string, content: Content) => Promise<void>;
   /** A message that only one person sees (`chat.postEphemeral`). */
-  readonly whisper: (place: Place, user: string, content: Content) => Promise<void>;
+  readonly whisper: (location: MessageLocation, user: string, content: Content) => Promise<void>;
   /** An ephemeral reply through a `response_url`. */
   readonly respond: (responseUrl: string, content: Content) => Promise<void>;
   /** `views.open` */
@@ -51,12 +56,12 @@ export type Outgoing = {
    */
   readonly upload: (
     file: Upload,
-    share?: { readonly place: Place; readonly comment: string },
+    share?: { readonly location: MessageLocation; readonly comment: string },
   ) => Promise<{ id: string }>;
   /** `chat.getPermalink` */
   readonly permalink: (channel: string, ts: string) => Promise<string>;
   /** The newest ts for each key among our messages in a thread or channel, since a Unix time by their sender's clock. */
-  readonly findKeys: (place: Place, sinceSeconds: number) => Promise<ReadonlyMap<string, string>>;
+  readonly findKeys: (location: MessageLocation, sinceSeconds: number) => Promise<ReadonlyMap<string, string>>;
   /** `chat.delete` with an admin's token, for another person's message; undefined if no such token is configured. */
   readonly deleteAsUser: ((channel: string, ts: string) => Promise<void>) | undefined;
   /** `auth.test`, which also verifies the bot token. */

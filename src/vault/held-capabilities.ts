@@ -15,10 +15,10 @@ export async function readHeldCapabilities(
 ): Promise<HeldCapabilities> {
   const ofCluster = namespacePath(namespace);
   const home = ofCluster === "" ? "" : await node.read(ownNamespace, options);
-  const place = { home, prefix: policyPrefix(home, ofCluster) ?? "" };
-  const paths = [...new Set(rules.flatMap((rule) => asWritten(place, rule) ?? []).map(({ path }) => samplePath(path)))];
+  const scope = { home, prefix: policyPrefix(home, ofCluster) ?? "" };
+  const paths = [...new Set(rules.flatMap((rule) => asWritten(scope, rule) ?? []).map(({ path }) => samplePath(path)))];
   return {
-    ...place,
+    ...scope,
     byPath: paths.length === 0 ? {} : await node.read(ownCapabilities(paths, home || "root"), options),
   };
 }

@@ -94,8 +94,7 @@ function mountOf(path: string): string {
 }
 
 /**
- * Reserves a place in the queue and returns the wait. If that would be too long, reserves nothing and returns
- * undefined.
+ * Reserves a slot in the queue and returns the wait. If that would be too long, reserves nothing and returns undefined.
  */
 function takeTurn(pace: Pace, { token, timeoutMs }: ThrottledRequest, now: Timestamp): number | undefined {
   // Reads without a token go first: they find the leader, and all other reads wait for that.

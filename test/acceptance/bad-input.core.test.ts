@@ -77,7 +77,7 @@ describe("bad input", () => {
   ];
 
   it.each(mistakes)(
-    "$name is refused with its place and exit code 2",
+    "$name is refused with its position and exit code 2",
     async ({ file, change, command, alsoRefusedBy, says }) => {
       const good = await readFile(file(), "utf8");
       await writeFile(file(), change(good));

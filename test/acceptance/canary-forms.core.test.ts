@@ -179,10 +179,10 @@ describe("no form of secret", () => {
     const responses: unknown[] = [];
     for (const canary of CANARIES) responses.push(...(await send(canary)));
 
-    const places = { answers: JSON.stringify(responses), ...(await readOutputs()) };
-    expect(Object.entries(places).flatMap(([place, text]) => leaksIn(text).map((leak) => `${place}: ${leak}`))).toEqual(
-      [],
-    );
+    const outputs = { answers: JSON.stringify(responses), ...(await readOutputs()) };
+    expect(
+      Object.entries(outputs).flatMap(([source, text]) => leaksIn(text).map((leak) => `${source}: ${leak}`)),
+    ).toEqual([]);
   });
 
   // All at once, because `status` waits two seconds for an election in each of these clusters.

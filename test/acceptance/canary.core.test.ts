@@ -80,7 +80,7 @@ describe("a canary token and a canary key share", () => {
     );
     await served.kill("SIGTERM");
 
-    const places = {
+    const outputs = {
       log: served.output(),
       slack: JSON.stringify(slack.payloads()),
       pages,
@@ -93,10 +93,10 @@ describe("a canary token and a canary key share", () => {
       rootToken: cluster.rootToken,
       ...Object.fromEntries(cluster.unsealKeys.map((key, index) => [`unsealKey${index}`, key])),
     };
-    for (const [place, text] of Object.entries(places)) {
+    for (const [source, text] of Object.entries(outputs)) {
       expect(text.length).toBeGreaterThan(100);
       for (const [name, canary] of Object.entries(canaries))
-        expect({ place, name, leaks: text.includes(canary) }).toEqual({ place, name, leaks: false });
+        expect({ place: source, name, leaks: text.includes(canary) }).toEqual({ place: source, name, leaks: false });
     }
   });
 });

@@ -62,18 +62,18 @@ async function play(command: string, id: string, work: Work): Promise<string> {
   await chat.locator("#line").press("Enter");
   await chat.getByRole("dialog").getByRole("button", { name: "Start" }).click();
   for (let before = ""; ;) {
-    const { run, place } = await nextPlace(id, before);
+    const { run, place: position } = await nextPosition(id, before);
     if (run.status !== "open") return run.result;
-    before = place;
+    before = position;
     await act(run, work);
   }
 }
 
-async function nextPlace(runbook: string, before: string) {
+async function nextPosition(runbook: string, before: string) {
   const poll = async () => {
     const run = (await world.app.core.runs.list({ runbook, limit: 1 }))[0]?.run;
-    const place = run?.status === "open" ? JSON.stringify(run.phase, ["name", "step"]) : "end";
-    return run === undefined || place === before ? undefined : { run, place };
+    const position = run?.status === "open" ? JSON.stringify(run.phase, ["name", "step"]) : "end";
+    return run === undefined || position === before ? undefined : { run, place: position };
   };
   return await waitFor(`${runbook} after ${before}`, poll, { timeoutMs: 90_000 });
 }

@@ -62,7 +62,7 @@ describeWith(NEEDS, "the commands of the manuals", () => {
     return line.startsWith("npm ") ? shell.checkout : undefined;
   }
 
-  /** Puts in what a reader would. A standby takes the node's place, so that no run waits for an approver. */
+  /** Fills in placeholders as a reader would. The node is a standby, so that no run waits for an approver. */
   async function fill(line: string): Promise<string> {
     const first = async (command: string, form: RegExp) => form.exec((await shell.run(command)).said)?.[0] ?? "none";
     if (line.endsWith(" RUN")) return line.replace("RUN", await first("sealwatch runs", /run-\w+/u));

@@ -109,16 +109,16 @@ describeWith(["openbao", "prometheus", "alertmanager", "openssl"], "a night", ()
     const pages = await Promise.all(
       ["/metrics", "/", "/runbooks/lost-peer"].map(async (path) => await (await fetch(app.address + path)).text()),
     );
-    const places = {
+    const outputs = {
       log: log.text(),
       slack: JSON.stringify(slack.payloads()),
       store: JSON.stringify([events, await app.core.store.alerts.list()]),
       pages: pages.join("\n"),
     };
-    for (const [place, text] of Object.entries(places)) {
-      expect({ place, length: text.length > 0 }).toEqual({ place, length: true });
+    for (const [source, text] of Object.entries(outputs)) {
+      expect({ place: source, length: text.length > 0 }).toEqual({ place: source, length: true });
       for (const [index, secret] of secrets.entries())
-        expect({ place, index, leaks: text.includes(secret) }).toEqual({ place, index, leaks: false });
+        expect({ place: source, index, leaks: text.includes(secret) }).toEqual({ place: source, index, leaks: false });
     }
   });
 });

@@ -68,7 +68,7 @@ export function createFakeServices(calls: FakeCall[], hanging: boolean): ActionS
         await respond(signal, { found: { destination: "nightly", at: -60_000 }, leftOut: [] }),
     },
     restoreDrills: {
-      placeOf: () => "on the machine of sealwatch",
+      locationOf: () => "on the machine of sealwatch",
       lacks: async (_, __, { signal }) => await respond(signal, []),
       last: async (_, __, { signal }) => await respond(signal, undefined),
       run: async (_, __, { signal }) => await respond(signal, { passed: true, stages: [], comparisons: [] }),

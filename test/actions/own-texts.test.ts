@@ -10,7 +10,10 @@ import { createFakeKubernetes } from "./fake-kubernetes.ts";
 
 const SUM = "0123456789abcdef".repeat(4);
 
-/** A cluster in which the action may be called, and a place that holds every snapshot, with a checksum of the real length. */
+/**
+ * A cluster in which the action may be called, and a destination that holds every snapshot, with a checksum of the real
+ * length.
+ */
 function context(action = ""): ActionContext {
   const targetLeads = action === "vault.step-down";
   const fake = createFakeCluster(targetLeads ? ["standby", "standby", "active"] : ["active", "standby", "standby"]);

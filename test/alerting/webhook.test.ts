@@ -256,7 +256,7 @@ describe("a webhook that requires a certificate", () => {
     expect((await post(payload(), { authorization: "" })).status).toBe(status);
   });
 
-  it("does not take the token in its place", async () => {
+  it("does not accept the token instead", async () => {
     const { post } = await start({ certificate: () => "another name" });
     expect(await (await post(payload())).json()).toEqual({ error: "cannot take the alerts: another name" });
   });

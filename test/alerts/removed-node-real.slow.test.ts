@@ -4,7 +4,7 @@ import { standbysOf } from "../runbooks/drills/seen.ts";
 import { describeWith } from "../support/real.ts";
 import { waitUntilSettled } from "../support/settled.ts";
 import { write } from "../troubles/operator.ts";
-import { waitForSeries } from "../troubles/places.ts";
+import { waitForSeries } from "../troubles/surfaces.ts";
 import { startTroubledWorld, type TroubledWorld } from "../troubles/troubled-world.ts";
 
 const PATIENCE_MS = 200_000;

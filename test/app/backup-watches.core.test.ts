@@ -51,7 +51,7 @@ async function listInChild(backup: unknown): Promise<string> {
 }
 
 describe("createBackupWatches", () => {
-  it("makes a watch of every place of every cluster, by its directory and suffix", async () => {
+  it("makes a watch for every destination of every cluster, by its directory and suffix", async () => {
     await using directory = await temporaryDirectory();
     await mkdir(join(directory.path, "prod"));
     await writeFile(join(directory.path, "prod", "bao_2026-11-22-0300.snapshot"), wholeSnapshot());

@@ -52,7 +52,7 @@ describe("loadSettings", () => {
     });
   });
 
-  it("gives the other runbooks beside a bad one, and names that with its place", async () => {
+  it("returns the other runbooks beside a broken one, and names that with its position", async () => {
     await using directory = await temporaryDirectory();
     const { file, runbook } = await writeSettings(directory.path);
     await writeFile(runbook, (await readFile(runbook, "utf8")).replace("vault.seal-status", "vault.seal-statsu"));

@@ -15,10 +15,10 @@ describe("sealwatch serve", () => {
     const metrics = await serve.until("/metrics", 'sealwatch_misconfigured{part="runbook sealed-node"} 1');
     expect(metrics).toContain('sealwatch_node_up{vault_cluster="prod",vault_node="vault-0"} 0');
     expect(metrics).toContain("sealwatch_runbooks_last_reload_successful 0");
-    const place = `${files.runbook}:1:1: "meaning" is missing`;
-    expect(serve.child.output()).toContain(JSON.stringify(place).slice(1, -1));
+    const finding = `${files.runbook}:1:1: "meaning" is missing`;
+    expect(serve.child.output()).toContain(JSON.stringify(finding).slice(1, -1));
     expect(await serve.get("/")).toContain("/runbooks/lost-peer");
-    expect(await serve.get("/-/reload", { method: "POST" })).toContain(place);
+    expect(await serve.get("/-/reload", { method: "POST" })).toContain(finding);
   });
 
   it("does everything else without the folder of runbooks", async () => {

@@ -1,14 +1,14 @@
 import { buffer } from "node:stream/consumers";
 import { ContainerSASPermissions, type ContainerClient } from "@azure/storage-blob";
 import { afterAll, beforeAll, describe, expect, it } from "@jest/globals";
-import { createBucketPlace } from "../../src/backup/places/bucket.ts";
+import { createBucketDestination } from "../../src/backup/destinations/bucket.ts";
 import { NoSuchObject } from "../../src/cloud/object-failures.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
-import { backupPlaceContract, type Place } from "../contracts/backup-place.contract.ts";
+import { backupStorageContract, type StorageFixture } from "../contracts/backup-storage.contract.ts";
 import { AZURITE_ACCOUNT, AZURITE_KEY, startAzurite, type RunningAzurite } from "../support/azurite.ts";
 import { describeWith } from "../support/real.ts";
 import { cloudFaults, failureOf } from "./cloud-faults.ts";
-import { azureAt, keysOf, never, noise, PART_BYTES, secret } from "./cloud-places.ts";
+import { azureAt, keysOf, never, noise, PART_BYTES, secret } from "./cloud-destinations.ts";
 import { inPieces } from "./make-snapshot.ts";
 import { serveRelay } from "./relay.ts";
 
@@ -22,11 +22,11 @@ describeWith(["azurite"], "a container of Azure Blob Storage", () => {
   const put = async (container: ContainerClient, name: string, bytes: Buffer, options = {}) =>
     void (await container.getBlockBlobClient(name).upload(bytes, bytes.length, options));
 
-  backupPlaceContract(
-    async (suffix): Promise<Place> => {
+  backupStorageContract(
+    async (suffix): Promise<StorageFixture> => {
       const container = await azurite.createContainer();
       return {
-        destination: createBucketPlace({ name: "azure", suffix, storage: azureAt(azurite.endpoint, container) }),
+        destination: createBucketDestination({ name: "azure", suffix, storage: azureAt(azurite.endpoint, container) }),
         put: async (name, bytes = 2000) => await put(container, name, noise(bytes, name)),
         // Azure lists whole seconds.
         tick: async () => {
@@ -151,7 +151,7 @@ describeWith(["azurite"], "a container of Azure Blob Storage", () => {
     await container.getBlobClient("a.snap").setAccessTier("Archive");
     const storage = azureAt(azurite.endpoint, container);
 
-    const listing = await createBucketPlace({ name: "azure", suffix: ".snap", storage }).list(never.signal);
+    const listing = await createBucketDestination({ name: "azure", suffix: ".snap", storage }).list(never.signal);
 
     expect(listing).toMatchObject({ objects: 1, doubt: "archived" });
     await expect(buffer(storage.read("a.snap", never))).rejects.toThrow("in the archive tier; rehydrate it first");
@@ -206,11 +206,11 @@ describeWith(["azurite"], "a container of Azure Blob Storage", () => {
     it("names the permission that a SAS token lacks, and not its signature", async () => {
       const container = await azurite.createContainer();
       const storage = withSas(container, await sasUrl(container, "rl"));
-      const place = `azure://sealwatchtest/${container.containerName}/ at ${new URL(azurite.endpoint).host}`;
+      const location = `azure://sealwatchtest/${container.containerName}/ at ${new URL(azurite.endpoint).host}`;
 
       await expect(storage.write("a.snap", inPieces(noise(10), 10), never)).rejects.toMatchObject({
         reason: "denied",
-        message: `cannot write a.snap in ${place}: these credentials may not do that; give them the role Storage Blob Data Contributor, or the SAS permissions r and w`,
+        message: `cannot write a.snap in ${location}: these credentials may not do that; give them the role Storage Blob Data Contributor, or the SAS permissions r and w`,
       });
     });
 

@@ -2,14 +2,14 @@ import type { ServerResponse } from "node:http";
 import { buffer } from "node:stream/consumers";
 import { inspect } from "node:util";
 import { describe, expect, it } from "@jest/globals";
-import type { BackupStorage } from "../../src/backup/place.ts";
+import type { BackupStorage } from "../../src/backup/destination-client.ts";
 import type { CloudLimits } from "../../src/cloud/cloud-transport.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { FailureError } from "../../src/lib/failure.ts";
 import type { ProxyVariables } from "../../src/lib/wire/proxy.ts";
 import { startNode } from "../app/child.ts";
 import { startTunnelProxy } from "../support/tunnel-proxy.ts";
-import { keysOf, never, noise, PART_BYTES, QUICK } from "./cloud-places.ts";
+import { keysOf, never, noise, PART_BYTES, QUICK } from "./cloud-destinations.ts";
 import { serveHttp } from "./fault-server.ts";
 import { inPieces } from "./make-snapshot.ts";
 import { serveRelay, type Meddle, type Seen } from "./relay.ts";
@@ -173,9 +173,9 @@ function midUpload(open: () => Promise<Cloud>): void {
 }
 
 const WRITER = `
-  import { openPlace } from "./src/app/backups.ts";
+  import { openDestinationClient } from "./src/app/backups.ts";
   import { Backup } from "./src/config/sections/backup/backup.ts";
-  const { storage } = openPlace(Backup.parse(JSON.parse(process.env.BACKUP)), { env: process.env });
+  const { storage } = openDestinationClient(Backup.parse(JSON.parse(process.env.BACKUP)), { env: process.env });
   async function* content() {
     yield Buffer.alloc(9 * 1024 * 1024);
     console.log("sent");

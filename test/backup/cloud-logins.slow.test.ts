@@ -28,9 +28,9 @@ const PROGRAM = `
     if (host !== "127.0.0.1") throw new Error("a test tried to reach " + host);
     return connect.apply(this, all);
   };
-  const { openPlace } = await import("./src/app/backups.ts");
+  const { openDestinationClient } = await import("./src/app/backups.ts");
   const { Backup } = await import("./src/config/sections/backup/backup.ts");
-  const { list, storage } = openPlace(Backup.parse(JSON.parse(process.env.BACKUP)), { env: process.env });
+  const { list, storage } = openDestinationClient(Backup.parse(JSON.parse(process.env.BACKUP)), { env: process.env });
   const { signal } = new AbortController();
   const steps = {
     list: () => list(signal),
@@ -163,8 +163,12 @@ describeWith(["azurite", "openssl"], "logins to Google and Azure", () => {
   afterAll(async () => await resources.disposeAsync());
 
   /** Gives the result of each step. Whatever else an SDK prints would be among them. */
-  const play = async (place: object, steps: string, env: Record<string, string> = {}): Promise<readonly string[]> => {
-    const task = { BACKUP: JSON.stringify({ name: "cloud", ...place }), STEPS: steps };
+  const play = async (
+    destination: object,
+    steps: string,
+    env: Record<string, string> = {},
+  ): Promise<readonly string[]> => {
+    const task = { BACKUP: JSON.stringify({ name: "cloud", ...destination }), STEPS: steps };
     await using child = startNode(["--input-type=module", "--eval", PROGRAM], { ...standIns, ...task, ...env });
     expect([await child.ended, child.output()]).toEqual([0, expect.not.stringContaining("canary")]);
     return child.output().trim().split("\n");
@@ -280,9 +284,9 @@ describeWith(["azurite", "openssl"], "logins to Google and Azure", () => {
 
     // azurite ignores this header, which Azure documents for Put Block From URL.
     it("gives the server the token with which it reads the source of a copy", async () => {
-      const place = await azure({ clientId: CLIENT, endpoint: standIn, container: "copies" });
+      const destination = await azure({ clientId: CLIENT, endpoint: standIn, container: "copies" });
 
-      expect(await play(place, "point")).toEqual(["ok"]);
+      expect(await play(destination, "point")).toEqual(["ok"]);
 
       const { headers } = requests.find(({ url }) => url.searchParams.get("comp") === "block") ?? {};
       expect(headers?.["x-ms-copy-source"]).toBe(`${standIn}/copies/a.snap`);

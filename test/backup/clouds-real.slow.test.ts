@@ -2,8 +2,8 @@ import { createHash } from "node:crypto";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "@jest/globals";
-import { openPlace } from "../../src/app/backups.ts";
-import type { StoringPlace } from "../../src/backup/place.ts";
+import { openDestinationClient } from "../../src/app/backups.ts";
+import type { StorageDestination } from "../../src/backup/destination-client.ts";
 import { createStoredSnapshots } from "../../src/backup/stored-snapshots.ts";
 import type { ReportRow } from "../../src/cli/subcommands/doctor.ts";
 import { Backup } from "../../src/config/sections/backup/backup.ts";
@@ -13,7 +13,7 @@ import { startFakeGcs, type RunningFakeGcs } from "../support/fake-gcs.ts";
 import { openBaoForTest } from "../support/openbao.ts";
 import { describeOnBoth } from "../support/real.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
-import { GCS_TOKEN, never } from "./cloud-places.ts";
+import { GCS_TOKEN, never } from "./cloud-destinations.ts";
 import { inPieces } from "./make-snapshot.ts";
 
 describeOnBoth(["vault", "openbao", "azurite", "fake-gcs-server"], "a real snapshot at Google and Azure", (product) => {
@@ -37,7 +37,7 @@ describeOnBoth(["vault", "openbao", "azurite", "fake-gcs-server"], "a real snaps
   });
   afterAll(async () => await resources.disposeAsync());
 
-  const places = {
+  const destinations = {
     gcs: async () => ({ endpoint: gcs.endpoint, bucket: await gcs.createBucket(), accessToken: { env: "GCS_TOKEN" } }),
     azure: async () => ({
       endpoint: azurite.endpoint,
@@ -50,8 +50,8 @@ describeOnBoth(["vault", "openbao", "azurite", "fake-gcs-server"], "a real snaps
   it.each(["gcs", "azure"] as const)(
     "%s: is kept only if whole, listed, verified, and seen by doctor",
     async (kind) => {
-      const entry = { name: "cloud", [kind]: { ...(await places[kind]()), prefix: "prod/" } };
-      const { storage, list } = openPlace(Backup.parse(entry), { env }) as StoringPlace;
+      const entry = { name: "cloud", [kind]: { ...(await destinations[kind]()), prefix: "prod/" } };
+      const { storage, list } = openDestinationClient(Backup.parse(entry), { env }) as StorageDestination;
       const snapshots = createStoredSnapshots(storage);
 
       await expect(snapshots.save("cut.snap", inPieces(snapshot.subarray(0, -20), 1000), never)).rejects.toThrow(

@@ -2,11 +2,11 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "@jest/globals";
 import { parseAllDocuments, stringify } from "yaml";
-import { openPlace } from "../../src/app/backups.ts";
+import { openDestinationClient } from "../../src/app/backups.ts";
 import { Backup } from "../../src/config/sections/backup/backup.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { formatIsoTime } from "../../src/lib/iso-time.ts";
-import { anyPlaceContract } from "../contracts/any-place.contract.ts";
+import { anyDestinationContract } from "../contracts/any-destination.contract.ts";
 import { helm } from "../helm/helm.ts";
 import { startKubernetesApi, type KubernetesApi } from "../support/kubernetes-api.ts";
 import { describeWith } from "../support/real.ts";
@@ -16,9 +16,9 @@ import { json, startRawServer } from "../vault/raw-server.ts";
 const CRON_JOBS = "/apis/batch/v1/namespaces/vault/cronjobs";
 const never = new AbortController().signal;
 
-function placeOf(cronJob: { readonly name?: string; readonly kubeconfigFile?: string }) {
+function destinationOf(cronJob: { readonly name?: string; readonly kubeconfigFile?: string }) {
   const backup = Backup.parse({ name: "job", cronJob: { namespace: "vault", name: "snapshot", ...cronJob } });
-  return openPlace(backup, { env: {} });
+  return openDestinationClient(backup, { env: {} });
 }
 
 /** No controller runs here, so the tests write the status that it would write. */
@@ -73,7 +73,7 @@ describeWith(["kube-apiserver", "etcd", "helm"], "a CronJob on a real API server
     const setStatus = async (status: object) =>
       void (await api.admin("PATCH", `${CRON_JOBS}/${name}/status`, { status }));
     return {
-      destination: placeOf({ name, kubeconfigFile }),
+      destination: destinationOf({ name, kubeconfigFile }),
       setStatus,
       put: async () => await setStatus({ lastSuccessfulTime: formatIsoTime(Date.now()) }),
       remove,
@@ -81,7 +81,7 @@ describeWith(["kube-apiserver", "etcd", "helm"], "a CronJob on a real API server
     };
   }
 
-  anyPlaceContract(createCronJob);
+  anyDestinationContract(createCronJob);
 
   const [DUE, DONE, DUE_AGAIN] = ["2026-03-01T03:00:00Z", "2026-03-01T03:00:40Z", "2026-03-02T03:00:00Z"];
   const lastSuccess = Date.parse(DONE);
@@ -127,7 +127,7 @@ describeWith(["kube-apiserver", "etcd", "helm"], "a CronJob on a real API server
   });
 
   it("says that it is missing", async () => {
-    await expect(placeOf({ kubeconfigFile }).list(never)).rejects.toThrow(
+    await expect(destinationOf({ kubeconfigFile }).list(never)).rejects.toThrow(
       "cannot get the CronJob snapshot of namespace vault at the Kubernetes API: it does not exist (404); create it,",
     );
   });
@@ -156,7 +156,7 @@ describe("a CronJob that cannot be read", () => {
       "current-context": "test",
     };
     await writeFile(kubeconfigFile, JSON.stringify(config));
-    return await placeOf({ kubeconfigFile })
+    return await destinationOf({ kubeconfigFile })
       .list(signal())
       .catch((error: unknown) => error);
   }
@@ -187,6 +187,6 @@ describe("a CronJob that cannot be read", () => {
   });
 
   it("requires a kubeconfig outside a pod", async () => {
-    await expect(placeOf({}).list(never)).rejects.toThrow("set cronJob.kubeconfigFile");
+    await expect(destinationOf({}).list(never)).rejects.toThrow("set cronJob.kubeconfigFile");
   });
 });

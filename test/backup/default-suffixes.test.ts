@@ -1,8 +1,8 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it } from "@jest/globals";
-import { openPlace } from "../../src/app/backups.ts";
-import { createBucketPlace } from "../../src/backup/places/bucket.ts";
+import { openDestinationClient } from "../../src/app/backups.ts";
+import { createBucketDestination } from "../../src/backup/destinations/bucket.ts";
 import { Backup } from "../../src/config/sections/backup/backup.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { makeSnapshot, tar } from "./make-snapshot.ts";
@@ -20,10 +20,10 @@ describe("the names that count as backups", () => {
     for (const [index, name] of NAMES.entries())
       await writeFile(join(folder.path, name), makeSnapshot({ index: index + 1 }));
     const backup = Backup.parse({ name: "disk", directory: folder.path, suffix });
-    const directory = openPlace(backup, { env: {} });
+    const directory = openDestinationClient(backup, { env: {} });
 
-    for (const place of [directory, createBucketPlace({ ...backup, storage: directory.storage })]) {
-      const { recent, ignored } = await place.list(signal);
+    for (const destination of [directory, createBucketDestination({ ...backup, storage: directory.storage })]) {
+      const { recent, ignored } = await destination.list(signal);
       expect(recent.map(({ name }) => name).toSorted()).toEqual(counted);
       expect(ignored === undefined).toBe(suffix === undefined);
     }
@@ -37,7 +37,9 @@ describe("the names that count as backups", () => {
       tar([{ name: "vault-2026-11-22-0300.snap", content: makeSnapshot() }]),
     );
 
-    const listing = await openPlace(Backup.parse({ name: "disk", directory: folder.path }), { env: {} }).list(signal);
+    const listing = await openDestinationClient(Backup.parse({ name: "disk", directory: folder.path }), {
+      env: {},
+    }).list(signal);
 
     expect(listing).toMatchObject({ objects: 2, partialObjects: 0 });
   });

@@ -2,16 +2,16 @@ import { link, mkdir, readdir, rm, symlink, utimes, writeFile } from "node:fs/pr
 import path from "node:path";
 import { buffer } from "node:stream/consumers";
 import { describe, expect, it } from "@jest/globals";
-import { createDirectoryPlace } from "../../src/backup/places/directory.ts";
+import { createDirectoryDestination } from "../../src/backup/destinations/directory.ts";
 import type { BackupListing } from "../../src/backup/listing.ts";
-import { backupPlaceContract, type Place } from "../contracts/backup-place.contract.ts";
+import { backupStorageContract, type StorageFixture } from "../contracts/backup-storage.contract.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { wholeSnapshot } from "./make-snapshot.ts";
 
 const never = new AbortController().signal;
 
 const list = async (directory: string): Promise<BackupListing> =>
-  await createDirectoryPlace({ name: "nfs", directory, suffix: ".snap" }).list(never);
+  await createDirectoryDestination({ name: "nfs", directory, suffix: ".snap" }).list(never);
 
 /** Writes a file of so many bytes, so many minutes after now. */
 async function put(directory: string, name: string, { bytes = 2000, minutes = 0 } = {}): Promise<void> {
@@ -21,11 +21,11 @@ async function put(directory: string, name: string, { bytes = 2000, minutes = 0 
   await utimes(file, time, time);
 }
 
-async function openPlace(suffix: string): Promise<Place> {
+async function openFixture(suffix: string): Promise<StorageFixture> {
   const directory = await temporaryDirectory();
   let minutes = 0;
   return {
-    destination: createDirectoryPlace({ name: "nfs", directory: directory.path, suffix }),
+    destination: createDirectoryDestination({ name: "nfs", directory: directory.path, suffix }),
     put: async (name, bytes = 2000) => await put(directory.path, name, { bytes, minutes }),
     tick: async () => {
       minutes += 1;
@@ -39,7 +39,7 @@ async function openPlace(suffix: string): Promise<Place> {
 }
 
 describe("a directory", () => {
-  backupPlaceContract(openPlace);
+  backupStorageContract(openFixture);
 
   it("counts neither symbolic links nor directories, even of the right name", async () => {
     await using directory = await temporaryDirectory();
@@ -64,7 +64,12 @@ describe("a directory", () => {
     await using directory = await temporaryDirectory();
     await put(directory.path, "prod-1.snap");
     for (const name of ["stage-2.snap", "stage-3.snap.tmp", "README"]) await put(directory.path, name, { minutes: 1 });
-    const prod = createDirectoryPlace({ name: "nfs", directory: directory.path, prefix: "prod-", suffix: ".snap" });
+    const prod = createDirectoryDestination({
+      name: "nfs",
+      directory: directory.path,
+      prefix: "prod-",
+      suffix: ".snap",
+    });
     await prod.storage.point(prod.storage.keyOf("latest.snap"), "prod-1.snap", { signal: never });
 
     const listing = await prod.list(never);
@@ -93,7 +98,7 @@ describe("a directory", () => {
     await put(directory.path, "LATEST", { minutes: 1, bytes: 17 });
 
     expect(
-      await createDirectoryPlace({ name: "nfs", directory: directory.path, suffix: "" }).list(never),
+      await createDirectoryDestination({ name: "nfs", directory: directory.path, suffix: "" }).list(never),
     ).toMatchObject({
       objects: 1,
       newest: { name: "vault-22.11.2026" },
@@ -105,7 +110,11 @@ describe("a directory", () => {
 
   it.each(["../a.snap", "a/b.snap", "..", ""])("refuses the key %p, which is no file in it", async (key) => {
     await using directory = await temporaryDirectory();
-    const { storage } = createDirectoryPlace({ name: "nfs", directory: path.join(directory.path, "in"), suffix: "" });
+    const { storage } = createDirectoryDestination({
+      name: "nfs",
+      directory: path.join(directory.path, "in"),
+      suffix: "",
+    });
 
     await expect(storage.remove(key, { signal: never })).rejects.toMatchObject({ reason: "refused" });
     await expect(buffer(storage.read(key, { signal: never }))).rejects.toMatchObject({ reason: "refused" });
@@ -135,7 +144,7 @@ describe("a directory", () => {
       brokenSince: [{ name: String.raw`M\xf6rz.snap`, flaw: "too-small" }],
       pointerCurrent: true,
     });
-    const { storage } = createDirectoryPlace({ name: "nfs", directory: directory.path, suffix: ".snap" });
+    const { storage } = createDirectoryDestination({ name: "nfs", directory: directory.path, suffix: ".snap" });
     expect(await buffer(storage.read(String.raw`M\xe4rz.snap`, { signal: never }))).toEqual(wholeSnapshot());
   });
 
@@ -183,17 +192,17 @@ describe("a directory", () => {
   ])("refuses $name with what to check", async ({ entry, code }) => {
     await using directory = await temporaryDirectory();
     await put(directory.path, "file.snap");
-    const place = path.join(directory.path, entry);
+    const location = path.join(directory.path, entry);
 
-    await expect(list(place)).rejects.toMatchObject({
+    await expect(list(location)).rejects.toMatchObject({
       reason: "not-found",
-      message: `cannot list backups in ${place}: ${code}; check that the directory is mounted and that sealwatch may read it`,
+      message: `cannot list backups in ${location}: ${code}; check that the directory is mounted and that sealwatch may read it`,
     });
   });
 });
 
 it("passes over what is no snapshot, and says since when nothing else came", async () => {
-  await using place = await temporaryDirectory();
+  await using location = await temporaryDirectory();
   const whole = wholeSnapshot();
   const files = {
     "1.snap": whole,
@@ -202,10 +211,10 @@ it("passes over what is no snapshot, and says since when nothing else came", asy
     "4.snap": "",
   };
   for (const [name, content] of Object.entries(files)) {
-    await writeFile(path.join(place.path, name), content);
-    await utimes(path.join(place.path, name), Number(name[0]), Number(name[0]));
+    await writeFile(path.join(location.path, name), content);
+    await utimes(path.join(location.path, name), Number(name[0]), Number(name[0]));
   }
-  const destination = createDirectoryPlace({ name: "nfs", directory: place.path, suffix: ".snap" });
+  const destination = createDirectoryDestination({ name: "nfs", directory: location.path, suffix: ".snap" });
 
   expect(await destination.list(new AbortController().signal)).toMatchObject({
     objects: 1,

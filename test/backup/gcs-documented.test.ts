@@ -4,7 +4,7 @@ import { buffer } from "node:stream/consumers";
 import { gzipSync } from "node:zlib";
 import { describe, expect, it } from "@jest/globals";
 import { failureOf } from "./cloud-faults.ts";
-import { gcsAt, keysOf, never, noise, PART_BYTES, QUICK } from "./cloud-places.ts";
+import { gcsAt, keysOf, never, noise, PART_BYTES, QUICK } from "./cloud-destinations.ts";
 import { inPieces } from "./make-snapshot.ts";
 import { serveRelay, type Seen } from "./relay.ts";
 

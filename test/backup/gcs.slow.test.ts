@@ -1,14 +1,14 @@
 import { buffer } from "node:stream/consumers";
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, it } from "@jest/globals";
-import { createBucketPlace } from "../../src/backup/places/bucket.ts";
+import { createBucketDestination } from "../../src/backup/destinations/bucket.ts";
 import { NoSuchObject } from "../../src/cloud/object-failures.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
-import { backupPlaceContract, type Place } from "../contracts/backup-place.contract.ts";
+import { backupStorageContract, type StorageFixture } from "../contracts/backup-storage.contract.ts";
 import { startFakeGcs, type RunningFakeGcs } from "../support/fake-gcs.ts";
 import { describeWith } from "../support/real.ts";
 import { cloudFaults, failureOf } from "./cloud-faults.ts";
-import { GCS_TOKEN, gcsAt, keysOf, never, noise, PART_BYTES } from "./cloud-places.ts";
+import { GCS_TOKEN, gcsAt, keysOf, never, noise, PART_BYTES } from "./cloud-destinations.ts";
 import { inPieces } from "./make-snapshot.ts";
 import { serveRelay } from "./relay.ts";
 
@@ -19,12 +19,12 @@ describeWith(["fake-gcs-server"], "a bucket of Google Cloud Storage", () => {
   });
   afterAll(async () => await gcs[Symbol.asyncDispose]());
 
-  backupPlaceContract(
-    async (suffix): Promise<Place> => {
+  backupStorageContract(
+    async (suffix): Promise<StorageFixture> => {
       const bucket = await gcs.createBucket();
       const storage = gcsAt(gcs.endpoint, bucket);
       return {
-        destination: createBucketPlace({ name: "gcs", suffix, storage }),
+        destination: createBucketDestination({ name: "gcs", suffix, storage }),
         put: async (name, bytes = 2000) => await gcs.put(bucket, name, noise(bytes, name)),
         tick: async () => {
           const now = Date.now();

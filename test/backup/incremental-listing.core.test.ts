@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import fc from "fast-check";
 import type { BackupListing } from "../../src/backup/listing.ts";
-import { createBucketPlace } from "../../src/backup/places/bucket.ts";
+import { createBucketDestination } from "../../src/backup/destinations/bucket.ts";
 import { listedBucket } from "./listed-bucket.ts";
 
 const MINUTE = 60_000;
@@ -15,8 +15,8 @@ async function world(nameOf = dated) {
   for (let at = 0; at < 1000; at += 1) bucket.put(nameOf(now - at * 10 * MINUTE), now - at * 10 * MINUTE);
   bucket.put("latest.snap", now);
   const options = { name: "s3", suffix: ".snap", storage: bucket.storage };
-  const place = createBucketPlace({ ...options, clock: { now: () => now } });
-  await place.list(never);
+  const destination = createBucketDestination({ ...options, clock: { now: () => now } });
+  await destination.list(never);
   return {
     ...bucket,
     now: () => now,
@@ -24,10 +24,10 @@ async function world(nameOf = dated) {
     take: () => bucket.put(nameOf(now), now),
     backups: () =>
       [...bucket.objects.keys()].filter((name) => name.startsWith("vault-") && name.endsWith(".snap")).sort(),
-    full: async () => await createBucketPlace(options).list(never),
+    full: async () => await createBucketDestination(options).list(never),
     list: async () => {
       const before = bucket.pagesRead();
-      const listing = await place.list(never);
+      const listing = await destination.list(never);
       return { listing, isFull: bucket.pagesRead() - before >= Math.ceil(bucket.objects.size / 100) };
     },
   };

@@ -2,8 +2,8 @@ import { mkdir, utimes, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "@jest/globals";
 import { findLastGood, type LastGoodSearch } from "../../src/backup/last-good.ts";
-import type { BackupPlace, StoringPlace } from "../../src/backup/place.ts";
-import { createDirectoryPlace } from "../../src/backup/places/directory.ts";
+import type { DestinationClient, StorageDestination } from "../../src/backup/destination-client.ts";
+import { createDirectoryDestination } from "../../src/backup/destinations/directory.ts";
 import { FailureError } from "../../src/lib/failure.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { damaged, DAY, metadataOf, snapshotOfDay } from "./dated-snapshot.ts";
@@ -13,27 +13,33 @@ beforeEach(async () => void (home = await temporaryDirectory()));
 afterEach(async () => await home[Symbol.asyncDispose]());
 
 /** Each file has its content and the day on which it was stored. */
-async function placeWith(name: string, files: Record<string, [Buffer | string, number]>): Promise<StoringPlace> {
+async function destinationWith(
+  name: string,
+  files: Record<string, [Buffer | string, number]>,
+): Promise<StorageDestination> {
   const directory = join(home.path, name);
   await mkdir(directory);
   for (const [file, [content, day]] of Object.entries(files)) {
     await writeFile(join(directory, file), content);
     await utimes(join(directory, file), new Date(day * DAY), new Date(day * DAY));
   }
-  return createDirectoryPlace({ name, directory, suffix: ".snap" });
+  return createDirectoryDestination({ name, directory, suffix: ".snap" });
 }
 
-async function find(places: readonly BackupPlace[], search: Partial<LastGoodSearch> = {}) {
-  const { found, ...rest } = await findLastGood(places, { signal: new AbortController().signal, ...search });
+async function find(destinations: readonly DestinationClient[], search: Partial<LastGoodSearch> = {}) {
+  const { found, ...rest } = await findLastGood(destinations, { signal: new AbortController().signal, ...search });
   return { ...rest, found: found && `${found.destination}: ${found.key}`, facts: found };
 }
 
 const DENIED = new FailureError({ reason: "denied", retryable: false, message: "cannot read it: access denied" });
 
 describe("the last good snapshot", () => {
-  it("is the newest of all places, and older damage is not mentioned", async () => {
-    const near = await placeWith("near", { "1.snap": [snapshotOfDay(1), 1], "2.snap": ["", 2] });
-    const far = await placeWith("far", { "3.snap": [snapshotOfDay(3), 3], "2.snap": [damaged(snapshotOfDay(2)), 2] });
+  it("is the newest of all destinations, and older damage is not mentioned", async () => {
+    const near = await destinationWith("near", { "1.snap": [snapshotOfDay(1), 1], "2.snap": ["", 2] });
+    const far = await destinationWith("far", {
+      "3.snap": [snapshotOfDay(3), 3],
+      "2.snap": [damaged(snapshotOfDay(2)), 2],
+    });
     expect(await find([near, far])).toMatchObject({
       found: "far: 3.snap",
       facts: { at: 3 * DAY, read: { index: 300 }, metadata: undefined },
@@ -43,19 +49,19 @@ describe("the last good snapshot", () => {
   });
 
   it("is not a fresh copy of an old snapshot", async () => {
-    const near = await placeWith("near", { "new.snap": [snapshotOfDay(5), 5] });
-    const far = await placeWith("far", { "old.snap": [snapshotOfDay(1), 9] });
+    const near = await destinationWith("near", { "new.snap": [snapshotOfDay(5), 5] });
+    const far = await destinationWith("far", { "old.snap": [snapshotOfDay(1), 9] });
     expect((await find([near, far])).found).toBe("near: new.snap");
   });
 
   it("is the one before those that are damaged, and each of them is named with why", async () => {
-    const place = await placeWith("near", {
+    const destination = await destinationWith("near", {
       "1.snap": [snapshotOfDay(1), 1],
       "2.snap": [damaged(snapshotOfDay(2)), 2],
       "3.snap": [snapshotOfDay(3).subarray(0, 9000), 3],
       "4.snap": ["", 4],
     });
-    expect(await find([place])).toMatchObject({
+    expect(await find([destination])).toMatchObject({
       found: "near: 1.snap",
       passedOver: [
         "near: 4.snap is empty",
@@ -66,23 +72,26 @@ describe("the last good snapshot", () => {
     });
   });
 
-  it("is another place's copy of a damaged one", async () => {
-    const near = await placeWith("near", { "1.snap": [snapshotOfDay(1), 1], "2.snap": [damaged(snapshotOfDay(2)), 2] });
-    const far = await placeWith("far", { "2.snap": [snapshotOfDay(2), 2] });
+  it("is another destination's copy of a damaged one", async () => {
+    const near = await destinationWith("near", {
+      "1.snap": [snapshotOfDay(1), 1],
+      "2.snap": [damaged(snapshotOfDay(2)), 2],
+    });
+    const far = await destinationWith("far", { "2.snap": [snapshotOfDay(2), 2] });
     expect((await find([near, far])).found).toBe("far: 2.snap");
   });
 
-  it("is found beside a place that cannot be listed, which is not called empty", async () => {
-    const near = await placeWith("near", { "1.snap": [snapshotOfDay(1), 1] });
-    const far = createDirectoryPlace({ name: "far", directory: join(home.path, "unmounted"), suffix: ".snap" });
+  it("is found beside a destination that cannot be listed, which is not called empty", async () => {
+    const near = await destinationWith("near", { "1.snap": [snapshotOfDay(1), 1] });
+    const far = createDirectoryDestination({ name: "far", directory: join(home.path, "unmounted"), suffix: ".snap" });
     expect(await find([far, near])).toMatchObject({
       found: "near: 1.snap",
       unread: [expect.stringMatching(/^far: cannot list backups in .*ENOENT/u)],
     });
   });
 
-  it("does not call a file damaged when its download breaks off, and says so once for its place", async () => {
-    const { storage, ...place } = await placeWith("far", {
+  it("does not call a file damaged when its download breaks off, and says so once for its destination", async () => {
+    const { storage, ...destination } = await destinationWith("far", {
       "1.snap": [snapshotOfDay(1), 1],
       "2.snap": [snapshotOfDay(2), 2],
     });
@@ -90,7 +99,7 @@ describe("the last good snapshot", () => {
       yield snapshotOfDay(2).subarray(0, 17_000);
       throw DENIED;
     };
-    expect(await find([{ ...place, storage: { ...storage, read } }])).toMatchObject({
+    expect(await find([{ ...destination, storage: { ...storage, read } }])).toMatchObject({
       found: undefined,
       passedOver: [],
       unread: ["far: cannot read it: access denied"],
@@ -99,18 +108,18 @@ describe("the last good snapshot", () => {
 
   it("does not call an encrypted file damaged", async () => {
     const encrypted = Buffer.concat([Buffer.from("age-encryption.org/v1\n"), snapshotOfDay(2)]);
-    const place = await placeWith("near", { "1.snap": [snapshotOfDay(1), 1], "2.snap": [encrypted, 2] });
-    expect(await find([place])).toMatchObject({
+    const destination = await destinationWith("near", { "1.snap": [snapshotOfDay(1), 1], "2.snap": [encrypted, 2] });
+    expect(await find([destination])).toMatchObject({
       found: "near: 1.snap",
       passedOver: [],
       unread: [expect.stringMatching(/^near: cannot verify 2.snap: .*encrypt/u)],
     });
   });
 
-  it("says what it did not try when it finds none: older files, other endings, and places without files", async () => {
+  it("says what it did not try when it finds none: older files, other suffixes, and destinations without files", async () => {
     const days = [2, 3, 4, 5, 6, 7, 8, 9].map((day) => [`${day}.snap`, [damaged(snapshotOfDay(day)), day]]);
-    const near = await placeWith("near", { "1.snap": [snapshotOfDay(1), 1], ...Object.fromEntries(days) });
-    const far = await placeWith("far", { "1.snap.gpg": [snapshotOfDay(1), 1] });
+    const near = await destinationWith("near", { "1.snap": [snapshotOfDay(1), 1], ...Object.fromEntries(days) });
+    const far = await destinationWith("far", { "1.snap.gpg": [snapshotOfDay(1), 1] });
     const { found, unread } = await find([near, far, { name: "job", list: near.list }]);
     expect(found).toBeUndefined();
     expect(unread).toEqual([
@@ -122,36 +131,43 @@ describe("the last good snapshot", () => {
   });
 
   it("is never another one than that which was named", async () => {
-    const place = await placeWith("near", {
+    const destination = await destinationWith("near", {
       "1.snap": [damaged(snapshotOfDay(1)), 1],
       "2.snap": [snapshotOfDay(2), 2],
     });
-    expect(await find([place], { name: "1.snap" })).toMatchObject({ found: undefined, passedOver: { length: 1 } });
-    expect(await find([place], { name: "3.snap" })).toMatchObject({ found: undefined, passedOver: [], unread: [] });
+    expect(await find([destination], { name: "1.snap" })).toMatchObject({
+      found: undefined,
+      passedOver: { length: 1 },
+    });
+    expect(await find([destination], { name: "3.snap" })).toMatchObject({
+      found: undefined,
+      passedOver: [],
+      unread: [],
+    });
   });
 
   it("takes a name with or without the prefix of its bucket", async () => {
-    const { storage, ...place } = await placeWith("far", { "prod-1.snap": [snapshotOfDay(1), 1] });
-    const bucket = { ...place, storage: { ...storage, keyOf: (name: string) => `prod-${name}` } };
+    const { storage, ...destination } = await destinationWith("far", { "prod-1.snap": [snapshotOfDay(1), 1] });
+    const bucket = { ...destination, storage: { ...storage, keyOf: (name: string) => `prod-${name}` } };
     for (const name of ["1.snap", "prod-1.snap"])
       expect((await find([bucket], { name })).found).toBe("far: prod-1.snap");
   });
 
   it("comes only from the destination that was named", async () => {
-    const near = await placeWith("near", { "2.snap": [snapshotOfDay(2), 2] });
-    const far = await placeWith("far", { "1.snap": [snapshotOfDay(1), 1] });
+    const near = await destinationWith("near", { "2.snap": [snapshotOfDay(2), 2] });
+    const far = await destinationWith("far", { "1.snap": [snapshotOfDay(1), 1] });
     expect((await find([near, far], { destination: "far" })).found).toBe("far: 1.snap");
     await expect(find([near, far], { destination: "naer" })).rejects.toThrow(/no destination has this name.*near/u);
   });
 
   it("is not another cluster's, and has the metadata that describes it", async () => {
-    const place = await placeWith("shared", {
+    const destination = await destinationWith("shared", {
       "1.snap": [snapshotOfDay(1), 1],
       "1.snap.json": [metadataOf(snapshotOfDay(1), "ours"), 1],
       "2.snap": [snapshotOfDay(2), 2],
       "2.snap.json": [metadataOf(snapshotOfDay(2), "theirs"), 2],
     });
-    expect(await find([place], { clusterId: "ours" })).toMatchObject({
+    expect(await find([destination], { clusterId: "ours" })).toMatchObject({
       facts: { key: "1.snap", metadata: { clusterId: "ours", version: "2.7.2" } },
       passedOver: ["shared: 2.snap is of the cluster with the id theirs, and this one has ours"],
     });
@@ -161,13 +177,18 @@ describe("the last good snapshot", () => {
     ["is damaged", "{"],
     ["describes another file", metadataOf(snapshotOfDay(2), "ours")],
   ])("does without metadata that %s", async (_, metadata) => {
-    const place = await placeWith("near", { "1.snap": [snapshotOfDay(1), 1], "1.snap.json": [metadata, 1] });
-    expect((await find([place])).facts).toMatchObject({ key: "1.snap", metadata: undefined });
+    const destination = await destinationWith("near", {
+      "1.snap": [snapshotOfDay(1), 1],
+      "1.snap.json": [metadata, 1],
+    });
+    expect((await find([destination])).facts).toMatchObject({ key: "1.snap", metadata: undefined });
   });
 
   it("is not said to be missing when the search was stopped", async () => {
-    const place = await placeWith("near", { "1.snap": [snapshotOfDay(1), 1] });
+    const destination = await destinationWith("near", { "1.snap": [snapshotOfDay(1), 1] });
     for (const name of [undefined, "1.snap"])
-      await expect(find([place], { name, signal: AbortSignal.abort() })).rejects.toMatchObject({ reason: "aborted" });
+      await expect(find([destination], { name, signal: AbortSignal.abort() })).rejects.toMatchObject({
+        reason: "aborted",
+      });
   });
 });

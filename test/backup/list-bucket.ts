@@ -1,5 +1,5 @@
-import { createS3Place } from "../../src/backup/places/s3.ts";
-import type { S3Limits } from "../../src/backup/places/s3-client.ts";
+import { createS3Destination } from "../../src/backup/destinations/s3.ts";
+import type { S3Limits } from "../../src/backup/destinations/s3-client.ts";
 import { toFailure } from "../../src/lib/failure.ts";
 import { Secret } from "../../src/lib/secret.ts";
 
@@ -8,7 +8,7 @@ import { Secret } from "../../src/lib/secret.ts";
  * of another realm, and the SDK drops the codes of what it does not take for an error.
  */
 const limits: Partial<S3Limits> = { connectMs: 1000, silenceMs: 1000, attempts: 1, pages: 3, bodyBytes: 100_000 };
-const destination = createS3Place({
+const destination = createS3Destination({
   name: "s3",
   bucket: "backups",
   prefix: "prod/",

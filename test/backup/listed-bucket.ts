@@ -1,5 +1,5 @@
 import type { BackupObject } from "../../src/backup/listing.ts";
-import type { BackupStorage } from "../../src/backup/place.ts";
+import type { BackupStorage } from "../../src/backup/destination-client.ts";
 import { wholeSnapshot } from "./make-snapshot.ts";
 
 const SNAPSHOT = wholeSnapshot();

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { gzipSync, zstdCompressSync } from "node:zlib";
 import { expect, it } from "@jest/globals";
-import { openPlace } from "../../src/app/backups.ts";
+import { openDestinationClient } from "../../src/app/backups.ts";
 import { fetchSnapshot } from "../../src/backup/drill/fetch-snapshot.ts";
 import { findLastGood } from "../../src/backup/last-good.ts";
 import { readBackup } from "../../src/backup/read-backup.ts";
@@ -155,7 +155,7 @@ describeWith(["zstd"], "a packed snapshot", () => {
     await writeFile(config, JSON.stringify(settings));
     const sealwatch = async (...args) =>
       (await run(process.execPath, [join(packageRoot, "src/main.ts"), "snapshot", ...args])).stdout;
-    const place = openPlace(Backup.parse(backup), { env: {} });
+    const destination = openDestinationClient(Backup.parse(backup), { env: {} });
     const drilled: Uint8Array[] = [];
 
     await using served = await serveProcess(config, {}, { whole: false });
@@ -165,8 +165,11 @@ describeWith(["zstd"], "a packed snapshot", () => {
     });
     const inspected = await sealwatch("inspect", join(directory, "fresh.tar.zst"));
     await sealwatch("fetch", "-c", config, join(folder.path, "got.snap"));
-    const { found } = await findLastGood([place], { signal });
-    await fetchSnapshot(place.storage, "fresh.tar.zst", { signal, keep: async (each) => void drilled.push(each) });
+    const { found } = await findLastGood([destination], { signal });
+    await fetchSnapshot(destination.storage, "fresh.tar.zst", {
+      signal,
+      keep: async (each) => void drilled.push(each),
+    });
 
     expect(page).not.toMatch(/^sealwatch_backup_last_object_unverified.* 1$/mu);
     expect(inspected).toContain("holds an intact snapshot, in tar in zstd.");

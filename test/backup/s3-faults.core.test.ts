@@ -4,8 +4,8 @@ import type { ServerResponse } from "node:http";
 import { fileURLToPath } from "node:url";
 import { inspect, promisify } from "node:util";
 import { describe, expect, it } from "@jest/globals";
-import { createS3Place } from "../../src/backup/places/s3.ts";
-import type { S3Limits, S3Options } from "../../src/backup/places/s3-client.ts";
+import { createS3Destination } from "../../src/backup/destinations/s3.ts";
+import type { S3Limits, S3Options } from "../../src/backup/destinations/s3-client.ts";
 import { createCertificateAuthority } from "../../src/demo/openbao/certificates.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { FailureError } from "../../src/lib/failure.ts";
@@ -34,7 +34,7 @@ const optionsFor = (endpoint: string, limits: Partial<S3Limits> = {}): S3Options
 
 /** Lists, expects a failure of ours without the keys, and gives it. */
 async function failureOf(options: S3Options, signal = new AbortController().signal): Promise<FailureError> {
-  const error: unknown = await createS3Place(options)
+  const error: unknown = await createS3Destination(options)
     .list(signal)
     .catch((thrown: unknown) => thrown);
   expect(error).toBeInstanceOf(FailureError);

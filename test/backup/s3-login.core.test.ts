@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { inspect } from "node:util";
 import { describe, expect, it } from "@jest/globals";
-import { openPlace } from "../../src/app/backups.ts";
+import { openDestinationClient } from "../../src/app/backups.ts";
 import { Backup } from "../../src/config/sections/backup/backup.ts";
 import { createCertificateAuthority } from "../../src/demo/openbao/certificates.ts";
 import { startNode } from "../app/child.ts";
@@ -57,7 +57,9 @@ describe("the login to S3", () => {
     const { asked: requests, answer: handle } = amazon();
     await using server = await serveHttp(handle);
 
-    await openPlace(backupAt(server.endpoint, { ...KEYS, sessionToken: { env: "TOKEN" } }), { env: ENV }).list(never);
+    await openDestinationClient(backupAt(server.endpoint, { ...KEYS, sessionToken: { env: "TOKEN" } }), {
+      env: ENV,
+    }).list(never);
 
     expect(requests).toEqual([{ Action: "List", by: "AKIACANARY", token: "canary-session" }]);
   });
@@ -65,10 +67,13 @@ describe("the login to S3", () => {
   it("assumes a role with the keys and the external id, once for several listings", async () => {
     const { asked: requests, answer: handle } = amazon();
     await using server = await serveHttp(handle);
-    const place = openPlace(backupAt(server.endpoint, { ...KEYS, roleArn: ROLE, externalId: "ours" }), { env: ENV });
+    const destination = openDestinationClient(
+      backupAt(server.endpoint, { ...KEYS, roleArn: ROLE, externalId: "ours" }),
+      { env: ENV },
+    );
 
-    await place.list(never);
-    await place.list(never);
+    await destination.list(never);
+    await destination.list(never);
 
     const listed = { Action: "List", by: "ASIA1", token: "session-1" };
     expect(requests).toEqual([
@@ -82,11 +87,11 @@ describe("the login to S3", () => {
     const { asked: requests, answer: handle } = amazon({ lastsMs: 200_000 });
     await using server = await serveHttp(handle);
     const env = { ...ENV };
-    const place = openPlace(backupAt(server.endpoint, { ...KEYS, roleArn: ROLE }), { env });
-    await place.list(never);
+    const destination = openDestinationClient(backupAt(server.endpoint, { ...KEYS, roleArn: ROLE }), { env });
+    await destination.list(never);
     env.ID = "AKIAROTATED";
 
-    await place.list(never);
+    await destination.list(never);
 
     expect(requests.slice(-2)).toMatchObject([
       { Action: "AssumeRole", by: "AKIAROTATED" },
@@ -96,9 +101,9 @@ describe("the login to S3", () => {
 
   it("says that STS refused the role, not that the bucket did, and repeats no key", async () => {
     await using server = await serveHttp(amazon({ refuses: true }).answer);
-    const place = openPlace(backupAt(server.endpoint, { ...KEYS, roleArn: ROLE }), { env: ENV });
+    const destination = openDestinationClient(backupAt(server.endpoint, { ...KEYS, roleArn: ROLE }), { env: ENV });
 
-    const failure = await place.list(never).catch((error: unknown) => error);
+    const failure = await destination.list(never).catch((error: unknown) => error);
 
     expect(failure).toMatchObject({
       reason: "denied",
@@ -111,8 +116,8 @@ describe("the login to S3", () => {
 });
 
 const LISTER = `
-  const { openPlace } = await import("./src/app/backups.ts");
-  const place = openPlace(JSON.parse(process.env.BACKUP), { env: process.env });
+  const { openDestinationClient } = await import("./src/app/backups.ts");
+  const place = openDestinationClient(JSON.parse(process.env.BACKUP), { env: process.env });
   for (const _ of [1, 2]) await place.list(new AbortController().signal).catch(({ message }) => console.log(message));
 `;
 
@@ -175,7 +180,7 @@ describeWith(["openssl"], "a server with a certificate of a private authority", 
     await once(server.listen(0, "127.0.0.1"), "listening");
     const endpoint = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
     const list = async (more: object) =>
-      await openPlace(backupAt(endpoint, { ...KEYS, roleArn: ROLE, ...more }), { env: ENV }).list(never);
+      await openDestinationClient(backupAt(endpoint, { ...KEYS, roleArn: ROLE, ...more }), { env: ENV }).list(never);
 
     await expect(list({})).rejects.toThrow(`the role ${ROLE} failed: its certificate is from an unknown CA`);
     await list({ caFile: authority.caFile });

@@ -1,8 +1,8 @@
 import { randomBytes } from "node:crypto";
 import { GetObjectCommand, ListMultipartUploadsCommand, PutObjectCommand } from "@aws-sdk/client-s3";
 import { afterAll, beforeAll, describe, expect, it } from "@jest/globals";
-import type { S3Options } from "../../src/backup/places/s3-client.ts";
-import { createS3Place } from "../../src/backup/places/s3.ts";
+import type { S3Options } from "../../src/backup/destinations/s3-client.ts";
+import { createS3Destination } from "../../src/backup/destinations/s3.ts";
 import { createStoredSnapshots } from "../../src/backup/stored-snapshots.ts";
 import { FailureError } from "../../src/lib/failure.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
@@ -47,12 +47,12 @@ describeWith(["moto"], "snapshots in a bucket of a real S3 server", () => {
     await moto.createBucket(Bucket);
     const warnings: string[] = [];
     const logger = { ...silentLogger, warn: (message: string) => void warnings.push(message) };
-    const place = createStoredSnapshots(createS3Place({ ...optionsOf(Bucket), endpoint, logger }).storage);
+    const store = createStoredSnapshots(createS3Destination({ ...optionsOf(Bucket), endpoint, logger }).storage);
     return {
       warnings,
       Bucket,
-      place,
-      save: async (content: AsyncIterable<Uint8Array>) => await place.save("night.snap", content, { signal }),
+      place: store,
+      save: async (content: AsyncIterable<Uint8Array>) => await store.save("night.snap", content, { signal }),
       uploads: async () => (await moto.client.send(new ListMultipartUploadsCommand({ Bucket }))).Uploads ?? [],
       read: async () => {
         const { Body } = await moto.client.send(new GetObjectCommand({ Bucket, Key: "vault/night.snap" }));
@@ -113,11 +113,11 @@ describeWith(["moto"], "snapshots in a bucket of a real S3 server", () => {
   });
 
   it("says what is wrong with the bucket, and reveals no key", async () => {
-    const place = createStoredSnapshots(createS3Place(optionsOf("nowhere")).storage);
-    const failed = await place.save("night.snap", inPieces(FILE, 50), { signal }).catch((error: unknown) => error);
+    const store = createStoredSnapshots(createS3Destination(optionsOf("nowhere")).storage);
+    const failed = await store.save("night.snap", inPieces(FILE, 50), { signal }).catch((error: unknown) => error);
     expect(failed).toMatchObject({ reason: "not-found", message: expect.stringContaining("no such bucket") });
     expect(String(failed)).not.toContain(MOTO_KEYS.accessKeyId);
-    await expect(place.find("night.snap", { signal })).rejects.toMatchObject({ reason: "not-found" });
+    await expect(store.find("night.snap", { signal })).rejects.toMatchObject({ reason: "not-found" });
   });
 
   describe.each<Support>(["knows", "ignores", "refuses"])("that %s checksum headers and If-None-Match", (support) => {

@@ -1,12 +1,12 @@
 import { CopyObjectCommand } from "@aws-sdk/client-s3";
 import { afterAll, beforeAll, expect, it } from "@jest/globals";
-import { createS3Place } from "../../src/backup/places/s3.ts";
-import type { S3Options } from "../../src/backup/places/s3-client.ts";
+import { createS3Destination } from "../../src/backup/destinations/s3.ts";
+import type { S3Options } from "../../src/backup/destinations/s3-client.ts";
 import { Secret } from "../../src/lib/secret.ts";
-import { backupPlaceContract } from "../contracts/backup-place.contract.ts";
+import { backupStorageContract } from "../contracts/backup-storage.contract.ts";
 import { MOTO_KEYS, MOTO_PAGE, startMoto, type RunningMoto } from "../support/moto.ts";
 import { describeWith } from "../support/real.ts";
-import { LARGE, openS3Place, s3Options } from "./s3-places.ts";
+import { LARGE, openS3Fixture, s3Options } from "./s3-destinations.ts";
 
 const never = new AbortController().signal;
 
@@ -30,14 +30,14 @@ describeWith(["moto"], "a bucket of a real S3 server", () => {
     return bucket;
   };
 
-  backupPlaceContract(async (suffix) => await openS3Place(moto, { suffix }), LARGE);
+  backupStorageContract(async (suffix) => await openS3Fixture(moto, { suffix }), LARGE);
 
   it("lists every key below the prefix, whatever slashes follow, and no other", async () => {
     const bucket = await newBucket();
     for (const key of ["prod/a.snap", "prod/2026/11/b.snap", "stage/c.snap", "d.snap"])
       await moto.put(bucket, key, 2000);
 
-    const { objects } = await createS3Place(options(bucket, { prefix: "prod/" })).list(never);
+    const { objects } = await createS3Destination(options(bucket, { prefix: "prod/" })).list(never);
 
     expect(objects).toBe(2);
   });
@@ -46,7 +46,7 @@ describeWith(["moto"], "a bucket of a real S3 server", () => {
     const bucket = await newBucket();
     for (const key of ["prod/2026/", "stage/c.gz"]) await moto.put(bucket, key, 0);
 
-    expect(await createS3Place(options(bucket, { prefix: "prod/" })).list(never)).not.toHaveProperty("ignored");
+    expect(await createS3Destination(options(bucket, { prefix: "prod/" })).list(never)).not.toHaveProperty("ignored");
   });
 
   it("reads the listing to its end when it has several pages", async () => {
@@ -54,7 +54,7 @@ describeWith(["moto"], "a bucket of a real S3 server", () => {
     const count = 3 * MOTO_PAGE + 1;
     for (let at = 0; at < count; at += 1) await moto.put(bucket, `${String(at)}.snap`, 2000);
 
-    expect((await createS3Place(options(bucket)).list(never)).objects).toBe(count);
+    expect((await createS3Destination(options(bucket)).list(never)).objects).toBe(count);
   });
 
   it("does not take a second name of the newest for the backup before it", async () => {
@@ -62,7 +62,7 @@ describeWith(["moto"], "a bucket of a real S3 server", () => {
     await moto.put(bucket, "a.snap", 2000);
     await moto.client.send(new CopyObjectCommand({ Bucket: bucket, Key: "b.snap", CopySource: `${bucket}/a.snap` }));
 
-    const { objects, newest, previous } = await createS3Place(options(bucket)).list(never);
+    const { objects, newest, previous } = await createS3Destination(options(bucket)).list(never);
 
     expect(objects).toBe(2);
     expect(newest?.name).toBe("b.snap");
@@ -76,7 +76,7 @@ describeWith(["moto"], "a bucket of a real S3 server", () => {
     const keys = [MOTO_KEYS, { ...user, secretAccessKey: "another-canary" }, user];
     let listings = 0;
     const readCredentials = async () => await Promise.resolve(secrets(keys[listings++] ?? user));
-    const destination = createS3Place(options(bucket, { readCredentials }));
+    const destination = createS3Destination(options(bucket, { readCredentials }));
 
     const messages = [];
     while (listings < keys.length) messages.push(await messageOf(destination.list(never)));

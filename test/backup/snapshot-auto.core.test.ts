@@ -4,7 +4,7 @@ import { describe, expect, it } from "@jest/globals";
 import { stringify } from "yaml";
 import { readingPolicyFor } from "../../src/actions/policy.ts";
 import { openActionServices } from "../../src/app/action-services.ts";
-import { createBackupWatches, openPlace } from "../../src/app/backups.ts";
+import { createBackupWatches, openDestinationClient } from "../../src/app/backups.ts";
 import { openClusters } from "../../src/app/clusters.ts";
 import type { ReportRow } from "../../src/cli/subcommands/doctor.ts";
 import { policySources } from "../../src/cli/subcommands/policy.ts";
@@ -15,7 +15,7 @@ import { silentLogger } from "../../src/lib/logger.ts";
 import { Runbook } from "../../src/runbook/schema.ts";
 import { createMemoryStore } from "../../src/runs/store/sqlite/open.ts";
 import { call } from "../cli/captured-io.ts";
-import { anyPlaceContract } from "../contracts/any-place.contract.ts";
+import { anyDestinationContract } from "../contracts/any-destination.contract.ts";
 import { openBaoForTest } from "../support/openbao.ts";
 import { describeOnBoth } from "../support/real.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
@@ -69,7 +69,9 @@ async function startEnterprise() {
   const env = { TOKEN: "the-read-token" };
   const identityMemory = { load: () => undefined, save: () => undefined };
   const clusters = openClusters([config], { env, identityMemory, logger: silentLogger });
-  const [destination] = config.backups.map((backup) => openPlace(backup, { env, cluster: () => clusters.all[0] }));
+  const [destination] = config.backups.map((backup) =>
+    openDestinationClient(backup, { env, cluster: () => clusters.all[0] }),
+  );
   if (destination === undefined) throw new Error("there is no place");
   const setStatus = (data: object): void => void (status = json(200, { data }));
   return {
@@ -94,7 +96,7 @@ async function startEnterprise() {
 describe("automated snapshots, on responses in the documented shape", () => {
   const [FIRST, SECOND, THIRD] = ["2026-03-01T03:00:01.25-05:00", "2026-03-01T09:00:00Z", "2026-03-01T10:00:00Z"];
 
-  anyPlaceContract(startEnterprise);
+  anyDestinationContract(startEnterprise);
 
   it("are read with the token for reading, in the root namespace", async () => {
     await using vault = await startEnterprise();

@@ -1,7 +1,7 @@
 import { mkdir, readdir, readFile, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it } from "@jest/globals";
-import { createDirectoryPlace } from "../../src/backup/places/directory.ts";
+import { createDirectoryDestination } from "../../src/backup/destinations/directory.ts";
 import { createStoredSnapshots } from "../../src/backup/stored-snapshots.ts";
 import { createSnapshotTarget } from "../../src/backup/snapshot-target.ts";
 import { FailureError } from "../../src/lib/failure.ts";
@@ -9,7 +9,7 @@ import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { inPieces, packSnapshot, snapshotParts } from "./make-snapshot.ts";
 
 const snapshotsIn = (directory: string) =>
-  createStoredSnapshots(createDirectoryPlace({ name: "nfs", directory, suffix: ".snap" }).storage);
+  createStoredSnapshots(createDirectoryDestination({ name: "nfs", directory, suffix: ".snap" }).storage);
 
 const FILE = packSnapshot(snapshotParts());
 const { signal } = new AbortController();
@@ -97,7 +97,7 @@ describe("snapshots in a directory", () => {
     expect(await on.target.find("prod", "night.snap", { signal })).toBeUndefined();
   });
 
-  it("says what is wrong with the place", async () => {
+  it("says what is wrong with the destination", async () => {
     await using on = await world();
     await expect(on.target.save("staging", "a.snap", inPieces(FILE, 50), { signal })).rejects.toMatchObject({
       reason: "refused",

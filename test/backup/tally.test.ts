@@ -5,7 +5,7 @@ import { createTally } from "../../src/backup/tally.ts";
 
 type Entry = { readonly kind: NameKind; readonly object: BackupObject };
 
-/** Few times, sizes and contents, so that ties and second names are frequent; names are unique, as in every place. */
+/** Few times, sizes and contents, so that ties and second names are frequent; names are unique, as in every destination. */
 const entries: fc.Arbitrary<readonly Entry[]> = fc.uniqueArray(
   fc.record({
     kind: fc.constantFrom<NameKind>("backup", "backup", "backup", "pointer", "partial", "other"),
@@ -53,7 +53,7 @@ describe("createTally", () => {
     );
   });
 
-  it("gives the same listing in whatever order a place tells its objects", () => {
+  it("gives the same listing in whatever order a destination lists its objects", () => {
     fc.assert(
       fc.property(
         entries.chain((list) =>

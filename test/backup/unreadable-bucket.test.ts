@@ -3,7 +3,7 @@ import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { describe, expect, it } from "@jest/globals";
 import { openVerifier } from "../../src/app/backup-proofs.ts";
-import { openPlace } from "../../src/app/backups.ts";
+import { openDestinationClient } from "../../src/app/backups.ts";
 import { findLastGood } from "../../src/backup/last-good.ts";
 import { Backup } from "../../src/config/sections/backup/backup.ts";
 import { describeVerification } from "../../src/diagnosis/describe-backup.ts";
@@ -18,7 +18,7 @@ async function addressOf(server: Server): Promise<string> {
 function bucketAt(endpoint: string, env = {}) {
   const keys = { accessKeyId: { env: "KEY" }, secretAccessKey: { env: "KEY" } };
   const backup = Backup.parse({ name: "s3", s3: { bucket: "backups", endpoint, forcePathStyle: true, ...keys } });
-  return { backup, place: openPlace(backup, { env: { KEY: "made-up", ...env } }) };
+  return { backup, place: openDestinationClient(backup, { env: { KEY: "made-up", ...env } }) };
 }
 
 const LISTING = `<ListBucketResult><IsTruncated>false</IsTruncated><Contents>
@@ -31,22 +31,22 @@ describe("a bucket", () => {
         ? response.writeHead(403).end("<Error><Code>InvalidObjectState</Code></Error>")
         : response.end(LISTING),
     );
-    const { backup, place } = bucketAt(await addressOf(server));
-    const [listing, verifier] = [await place.list(signal), openVerifier("prod", backup, place)];
+    const { backup, place: destination } = bucketAt(await addressOf(server));
+    const [listing, verifier] = [await destination.list(signal), openVerifier("prod", backup, destination)];
     await verifier?.verify(listing);
 
     for (const each of [listing, verifier?.evaluate(listing) ?? listing]) {
       expect(each).toMatchObject({ objects: 1, doubt: "archived" });
       expect(describeVerification(each, undefined)).toBe("unverified: it is archived");
     }
-    expect((await findLastGood([place], { signal })).unread.join()).toMatch(/is archived; .*restore-object/u);
+    expect((await findLastGood([destination], { signal })).unread.join()).toMatch(/is archived; .*restore-object/u);
   });
 
   it.each(["502 Bad Gateway", "200 OK"])("names NO_PROXY if the proxy says %s and hangs up", async (status) => {
     await using proxy = createServer().on("connect", (_request, socket) =>
       socket.resume().end(`HTTP/1.1 ${status}\r\n\r\n`),
     );
-    const { place } = bucketAt("http://minio.invalid:9000", { HTTP_PROXY: await addressOf(proxy) });
-    await expect(place.list(signal)).rejects.toThrow(/through the proxy 127.0.0.1:.*NO_PROXY/u);
+    const { place: destination } = bucketAt("http://minio.invalid:9000", { HTTP_PROXY: await addressOf(proxy) });
+    await expect(destination.list(signal)).rejects.toThrow(/through the proxy 127.0.0.1:.*NO_PROXY/u);
   });
 });

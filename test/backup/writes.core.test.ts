@@ -7,8 +7,8 @@ import { buffer } from "node:stream/consumers";
 import { inspect, promisify } from "node:util";
 import { HeadObjectCommand } from "@aws-sdk/client-s3";
 import { afterAll, beforeAll, describe, expect, it } from "@jest/globals";
-import type { StoringPlace } from "../../src/backup/place.ts";
-import { createDirectoryPlace } from "../../src/backup/places/directory.ts";
+import type { StorageDestination } from "../../src/backup/destination-client.ts";
+import { createDirectoryDestination } from "../../src/backup/destinations/directory.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
 import { packageRoot } from "../../src/lib/package/files.ts";
@@ -19,23 +19,23 @@ import { describeWith } from "../support/real.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { errorBody, serveHttp } from "./fault-server.ts";
 import { inPieces, wholeSnapshot } from "./make-snapshot.ts";
-import { LARGE, openS3Place, PART_BYTES } from "./s3-places.ts";
+import { LARGE, openS3Fixture, PART_BYTES } from "./s3-destinations.ts";
 
 const options = { signal: new AbortController().signal };
 const CONTENT = randomBytes(LARGE.largeBytes);
 const NO_BACKUP = { objects: 0, newest: undefined };
 
-const write = async ({ storage }: StoringPlace, content: Buffer = CONTENT) =>
+const write = async ({ storage }: StorageDestination, content: Buffer = CONTENT) =>
   await storage.write(storage.keyOf("a.snap"), inPieces(content, 100_000), options);
 
-const sweep = async ({ storage }: StoringPlace) =>
+const sweep = async ({ storage }: StorageDestination) =>
   await storage.removeUnfinished({ ...options, before: Date.now() + 60_000, isOurs: (key) => key === "a.snap" });
 
-/** Writes more than one part to the configured place, and then waits for ever. */
+/** Writes more than one part to the configured destination, and then waits for ever. */
 const WRITER = `
-  const { openPlace } = await import("./src/app/backups.ts");
+  const { openDestinationClient } = await import("./src/app/backups.ts");
   const { Backup } = await import("./src/config/sections/backup/backup.ts");
-  const { storage } = openPlace(Backup.parse(JSON.parse(process.env.BACKUP)), { env: process.env });
+  const { storage } = openDestinationClient(Backup.parse(JSON.parse(process.env.BACKUP)), { env: process.env });
   async function* content() {
     yield Buffer.alloc(17 * 1024 * 1024);
     console.log("half-way");
@@ -54,12 +54,12 @@ async function killWhileWriting(backup: object): Promise<void> {
 describe("a write to a directory", () => {
   it("that is killed leaves no backup, and a file that is removed later", async () => {
     await using directory = await temporaryDirectory();
-    const place = createDirectoryPlace({ name: "nfs", directory: directory.path, suffix: ".snap" });
+    const destination = createDirectoryDestination({ name: "nfs", directory: directory.path, suffix: ".snap" });
 
     await killWhileWriting({ directory: directory.path });
 
-    expect(await place.list(options.signal)).toMatchObject({ ...NO_BACKUP, partialObjects: 1 });
-    await sweep(place);
+    expect(await destination.list(options.signal)).toMatchObject({ ...NO_BACKUP, partialObjects: 1 });
+    await sweep(destination);
     expect(await readdir(directory.path)).toEqual([]);
   });
 
@@ -71,22 +71,22 @@ describe("a write to a directory", () => {
     await using disk = new AsyncDisposableStack();
     await promisify(execFile)("mount", ["-t", "tmpfs", "-o", "size=1m", "tmpfs", directory.path]);
     disk.defer(async () => void (await promisify(execFile)("umount", [directory.path])));
-    const place = createDirectoryPlace({ name: "nfs", directory: directory.path, suffix: ".snap" });
+    const destination = createDirectoryDestination({ name: "nfs", directory: directory.path, suffix: ".snap" });
     await writeFile(join(directory.path, "old.snap"), wholeSnapshot());
 
-    await expect(write(place)).rejects.toMatchObject({
+    await expect(write(destination)).rejects.toMatchObject({
       reason: "refused",
       message: `cannot write a.snap in ${directory.path}: ENOSPC; make room there`,
     });
 
     expect(await readdir(directory.path)).toEqual(["old.snap"]);
-    await write(place, wholeSnapshot());
+    await write(destination, wholeSnapshot());
   });
 });
 
 const WRITER_AND_POINTER = `
-  const { createDirectoryPlace } = await import("./src/backup/places/directory.ts");
-  const { storage } = createDirectoryPlace({ name: "smb", directory: process.argv[1], suffix: ".snap" });
+  const { createDirectoryDestination } = await import("./src/backup/destinations/directory.ts");
+  const { storage } = createDirectoryDestination({ name: "smb", directory: process.argv[1], suffix: ".snap" });
   const options = { signal: new AbortController().signal };
   await storage.write("a.snap", [Buffer.from("first")], options);
   await storage.point("latest.snap", "a.snap", options);
@@ -185,7 +185,7 @@ describeWith(["moto"], "a write to a bucket", () => {
     async ({ isHit, fault, reason, says }) => {
       await using proxy = await serveInterfering(moto.endpoint, isHit, fault);
       const limits = { attempts: 1, ...(reason === "timeout" ? { transferMs: 2000 } : {}) };
-      const { Bucket, destination, unfinished } = await openS3Place(moto, {
+      const { Bucket, destination, unfinished } = await openS3Fixture(moto, {
         endpoint: proxy.endpoint,
         prefix: "prod/",
         limits,
@@ -208,7 +208,7 @@ describeWith(["moto"], "a write to a bucket", () => {
     let hits = 0;
     const isFirstTry = ({ url = "" }: IncomingMessage) => url.includes("partNumber=1") && hits++ === 0;
     await using proxy = await serveInterfering(moto.endpoint, isFirstTry, say(500, "InternalError"));
-    const { destination } = await openS3Place(moto, { endpoint: proxy.endpoint });
+    const { destination } = await openS3Fixture(moto, { endpoint: proxy.endpoint });
 
     await write(destination);
 
@@ -221,7 +221,7 @@ describeWith(["moto"], "a write to a bucket", () => {
       await buffer(await pass());
       response.destroy();
     });
-    const { destination } = await openS3Place(moto, { endpoint: proxy.endpoint });
+    const { destination } = await openS3Fixture(moto, { endpoint: proxy.endpoint });
 
     await write(destination, wholeSnapshot());
 
@@ -229,7 +229,7 @@ describeWith(["moto"], "a write to a bucket", () => {
   });
 
   it("that is killed leaves no backup, and an upload that is removed later", async () => {
-    const { Bucket, destination, unfinished } = await openS3Place(moto);
+    const { Bucket, destination, unfinished } = await openS3Fixture(moto);
     const keys = { accessKeyId: { env: "KEY" }, secretAccessKey: { env: "KEY" } };
 
     await killWhileWriting({ s3: { bucket: Bucket, endpoint: moto.endpoint, forcePathStyle: true, ...keys } });
@@ -243,7 +243,7 @@ describeWith(["moto"], "a write to a bucket", () => {
   it("leaves latest as it was if a copy in parts breaks", async () => {
     const isCopy = (request: IncomingMessage) => isSecondPart(request) && "x-amz-copy-source" in request.headers;
     await using proxy = await serveInterfering(moto.endpoint, isCopy, say(403, "AccessDenied"));
-    const { destination, put, unfinished } = await openS3Place(moto, {
+    const { destination, put, unfinished } = await openS3Fixture(moto, {
       endpoint: proxy.endpoint,
       limits: { copyBytes: PART_BYTES },
     });
@@ -268,7 +268,7 @@ describeWith(["moto"], "a write to a bucket", () => {
   ] as const)(
     "with $encryption encrypts the object and its copies, in one request or in parts",
     async ({ stored, ...settings }) => {
-      const { Bucket, destination } = await openS3Place(moto, { ...settings, limits: { copyBytes: PART_BYTES } });
+      const { Bucket, destination } = await openS3Fixture(moto, { ...settings, limits: { copyBytes: PART_BYTES } });
       const { storage } = destination;
       await write(destination);
       await storage.write("small.snap", inPieces(wholeSnapshot(), 1000), options);
@@ -287,7 +287,7 @@ describeWith(["moto"], "a write to a bucket", () => {
     await using proxy = await serveInterfering(moto.endpoint, strip, () => undefined);
     const warnings: string[] = [];
     const logger = { ...silentLogger, warn: (message: string) => void warnings.push(message) };
-    const { destination } = await openS3Place(moto, { endpoint: proxy.endpoint, encryption: "sse-s3", logger });
+    const { destination } = await openS3Fixture(moto, { endpoint: proxy.endpoint, encryption: "sse-s3", logger });
 
     await write(destination, wholeSnapshot());
 

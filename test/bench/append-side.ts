@@ -1,10 +1,11 @@
 /*
- * One side of test/bench/append.ts: `node append-side.ts SIDE PLACE COUNT` appends so many events to one run, one after the other, a few times, and
- * prints how long each round took, the 99th percentile of a single append, and the most memory that it needed.
+ * One side of test/bench/append.ts: `node append-side.ts SIDE LOCATION COUNT` appends so many events to one run, one
+ * after the other, a few times, and prints how long each round took, the 99th percentile of a single append, and the
+ * most memory that it needed.
  */
 import { DatabaseSync } from "node:sqlite";
 import { Client } from "pg";
-import { openPlace, readPlace } from "../runs/store/children/place.ts";
+import { openStoreFromArgs, readLocation } from "../runs/store/children/store-location.ts";
 import { said, summary } from "../runs/store/run-fixtures.ts";
 import { peakRssMb } from "./peak-memory.ts";
 import type { Measured } from "./report.ts";
@@ -13,7 +14,7 @@ import type { Measured } from "./report.ts";
 export type MeasuredAppends = Measured & { readonly p99Ms: number };
 
 type Side = {
-  readonly append: (round: number, place: number) => Promise<void>;
+  readonly append: (round: number, position: number) => Promise<void>;
   readonly close: () => Promise<void> | void;
 };
 
@@ -22,18 +23,19 @@ const ROUNDS = 3;
 const TEXT = "x".repeat(300);
 
 async function openOurs(): Promise<Side> {
-  const store = await openPlace();
+  const store = await openStoreFromArgs();
   return {
-    append: async (round, place) => await store.runs.append(`${process.pid}-${round}`, place, [said(TEXT)], summary()),
+    append: async (round, position) =>
+      await store.runs.append(`${process.pid}-${round}`, position, [said(TEXT)], summary()),
     close: async () => await store.close(),
   };
 }
 
 /** The least that anybody could do: a row that is on the disk when the call returns. */
 async function openBare(): Promise<Side> {
-  const place = readPlace();
-  if ("sqlite" in place) return openBareSqlite(place.sqlite);
-  const client = new Client({ host: "127.0.0.1", ssl: false, ...place.postgres });
+  const location = readLocation();
+  if ("sqlite" in location) return openBareSqlite(location.sqlite);
+  const client = new Client({ host: "127.0.0.1", ssl: false, ...location.postgres });
   await client.connect();
   await client.query("CREATE TABLE IF NOT EXISTS bare (run TEXT, place INTEGER, text TEXT, PRIMARY KEY (run, place))");
   const insert = "INSERT INTO bare VALUES ($1, $2, $3)";
@@ -61,9 +63,9 @@ const singles: number[] = [];
 // The first round loads and compiles, and is not counted.
 for (let round = 0; round <= ROUNDS; round += 1) {
   const began = performance.now();
-  for (let place = 0; place < Number(count); place += 1) {
+  for (let position = 0; position < Number(count); position += 1) {
     const before = performance.now();
-    await append(round, place);
+    await append(round, position);
     if (round > 0) singles.push(performance.now() - before);
   }
   if (round > 0) rounds.push(performance.now() - began);

@@ -6,7 +6,7 @@ import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import type { Place } from "../runs/store/children/place.ts";
+import type { StoreLocation } from "../runs/store/children/store-location.ts";
 import { ROLE, startPostgresql } from "../support/postgresql.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import type { MeasuredAppends } from "./append-side.ts";
@@ -16,8 +16,8 @@ const APPENDS = 500;
 const TURNS = 3;
 const SIDE = fileURLToPath(new URL("append-side.ts", import.meta.url));
 
-async function measure(side: string, place: Place): Promise<MeasuredAppends> {
-  const args = [SIDE, JSON.stringify(place), side, String(APPENDS)];
+async function measure(side: string, location: StoreLocation): Promise<MeasuredAppends> {
+  const args = [SIDE, JSON.stringify(location), side, String(APPENDS)];
   const { stdout } = await promisify(execFile)(process.execPath, args);
   return JSON.parse(stdout) as MeasuredAppends;
 }
@@ -30,12 +30,12 @@ function joined(before: MeasuredAppends, { rounds, rssMb, p99Ms }: MeasuredAppen
   };
 }
 
-async function compare(what: string, place: Place): Promise<string> {
+async function compare(what: string, location: StoreLocation): Promise<string> {
   const nothing: MeasuredAppends = { rounds: [], rssMb: 0, p99Ms: 0 };
   const sides = { bare: nothing, ours: nothing };
   for (let turn = 0; turn < TURNS; turn += 1) {
     for (const side of turn % 2 === 0 ? (["bare", "ours"] as const) : (["ours", "bare"] as const))
-      sides[side] = joined(sides[side], await measure(side, place));
+      sides[side] = joined(sides[side], await measure(side, location));
   }
   const { bare: floor, ours } = sides;
   const p99 = `worst p99 of one append: floor ${floor.p99Ms.toFixed(1)} ms, ours ${ours.p99Ms.toFixed(1)} ms`;

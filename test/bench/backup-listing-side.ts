@@ -1,6 +1,6 @@
 /*
- * One side of test/bench/backup-listing.ts: `node backup-listing-side.ts SIDE PLACE COUNT` lists a place a few times and prints how long each
- * round took and the most memory that it needed.
+ * One side of test/bench/backup-listing.ts: `node backup-listing-side.ts SIDE LOCATION COUNT` lists a destination a few
+ * times and prints how long each round took and the most memory that it needed.
  */
 import { lstat, readdir } from "node:fs/promises";
 import { join } from "node:path";
@@ -14,7 +14,7 @@ const bucket = { region: "us-east-1", forcePathStyle: true };
 const never = new AbortController().signal;
 
 async function openBucket(endpoint: string) {
-  const { createS3Place } = await import("../../src/backup/places/s3.ts");
+  const { createS3Destination } = await import("../../src/backup/destinations/s3.ts");
   const readCredentials = async () =>
     await Promise.resolve({
       accessKeyId: new Secret(keys.accessKeyId),
@@ -22,14 +22,22 @@ async function openBucket(endpoint: string) {
     });
   // Just after the newest of the server's backups.
   const clock = { now: () => 1_700_000_000_000 + Number(count) * 60_000 };
-  const place = { name: "s3", bucket: "backups", prefix: "prod/", suffix: ".snap", endpoint, readCredentials, clock };
-  return createS3Place({ ...bucket, ...place });
+  const location = {
+    name: "s3",
+    bucket: "backups",
+    prefix: "prod/",
+    suffix: ".snap",
+    endpoint,
+    readCredentials,
+    clock,
+  };
+  return createS3Destination({ ...bucket, ...location });
 }
 
 let kept: Awaited<ReturnType<typeof openBucket>> | undefined;
 
 /** Each gives the number of backups that it found. A round opens and closes what it uses, as ours does at each refresh. */
-const sides: Readonly<Record<string, (place: string) => Promise<number>>> = {
+const sides: Readonly<Record<string, (location: string) => Promise<number>>> = {
   sdk: async (endpoint) => {
     const { S3Client, paginateListObjectsV2 } = await import("@aws-sdk/client-s3");
     const client = new S3Client({ ...bucket, endpoint, credentials: keys });
@@ -41,7 +49,7 @@ const sides: Readonly<Record<string, (place: string) => Promise<number>>> = {
     return count;
   },
   s3: async (endpoint) => (await (await openBucket(endpoint)).list(never)).objects,
-  // One place for all rounds: the first, which is not counted, is its full listing.
+  // One destination for all rounds: the first, which is not counted, is its full listing.
   incremental: async (endpoint) => (await (kept ??= await openBucket(endpoint)).list(never)).objects,
   readdir: async (directory) => {
     const names = await readdir(directory);
@@ -49,19 +57,19 @@ const sides: Readonly<Record<string, (place: string) => Promise<number>>> = {
     return names.length;
   },
   directory: async (directory) => {
-    const { createDirectoryPlace } = await import("../../src/backup/places/directory.ts");
-    return (await createDirectoryPlace({ name: "nfs", directory, suffix: ".snap" }).list(never)).objects;
+    const { createDirectoryDestination } = await import("../../src/backup/destinations/directory.ts");
+    return (await createDirectoryDestination({ name: "nfs", directory, suffix: ".snap" }).list(never)).objects;
   },
 };
 
-const [, , side = "", place = "", count = "0"] = process.argv;
+const [, , side = "", location = "", count = "0"] = process.argv;
 const list = sides[side];
 if (list === undefined) throw new Error(`there is no side ${side}`);
 const rounds: number[] = [];
 // The first round loads and compiles, and is not counted.
 for (let round = 0; round <= ROUNDS; round += 1) {
   const began = performance.now();
-  const found = await list(place);
+  const found = await list(location);
   if (found !== Number(count)) throw new Error(`${side} found ${found} of ${count}`);
   if (round > 0) rounds.push(performance.now() - began);
 }

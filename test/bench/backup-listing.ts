@@ -14,14 +14,14 @@ import { report, type Measured } from "./report.ts";
 const OBJECTS = 100_000;
 const TURNS = 3;
 
-const measure = async (side: string, place: string): Promise<Measured> =>
-  await measureSide("backup-listing-side.ts", side, place, OBJECTS);
+const measure = async (side: string, location: string): Promise<Measured> =>
+  await measureSide("backup-listing-side.ts", side, location, OBJECTS);
 
-async function compare(floor: string, ours: string, place: string): Promise<{ floor: Measured; ours: Measured }> {
+async function compare(floor: string, ours: string, location: string): Promise<{ floor: Measured; ours: Measured }> {
   const sides: Record<string, Measured> = {};
   for (let turn = 0; turn < TURNS; turn += 1) {
     for (const side of turn % 2 === 0 ? [floor, ours] : [ours, floor]) {
-      const { rounds, rssMb } = await measure(side, place);
+      const { rounds, rssMb } = await measure(side, location);
       const before = sides[side] ?? { rounds: [], rssMb: 0 };
       sides[side] = { rounds: [...before.rounds, ...rounds], rssMb: Math.max(before.rssMb, rssMb) };
     }

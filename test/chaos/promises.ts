@@ -116,15 +116,15 @@ async function brokenChains({ store }: World, journals: Journals): Promise<reado
 }
 
 function leaks({ replicas, slack, cluster, env }: World, journals: Journals): readonly string[] {
-  const places = {
+  const outputs = {
     "the log": replicas.map((replica) => replica.output()).join("\n"),
     Slack: JSON.stringify(slack.payloads()),
     "the journals": JSON.stringify([...journals]),
   };
   const secrets = [...Object.values(env), PASTED, cluster.rootToken, ...cluster.unsealKeys];
-  return Object.entries(places)
+  return Object.entries(outputs)
     .filter(([, text]) => secrets.some((secret) => text.includes(secret)) || /\b(?:hvs|s)\.[\w-]{24}/u.test(text))
-    .map(([place]) => `P3: there is a secret in ${place}`);
+    .map(([output]) => `P3: there is a secret in ${output}`);
 }
 
 function crashes({ replicas }: World): readonly string[] {

@@ -111,8 +111,8 @@ async function grantPrintedPolicies(
 
 async function openStore({ name, port }: { readonly name: string; readonly port: number }): Promise<Store> {
   const readPassword = async () => new Secret(ROLE.password);
-  const place = { host: "127.0.0.1", port, database: name, user: ROLE.user };
-  return await openPostgresStore({ ...place, readPassword, tls: { mode: "disable" }, timers: systemTimers });
+  const connection = { host: "127.0.0.1", port, database: name, user: ROLE.user };
+  return await openPostgresStore({ ...connection, readPassword, tls: { mode: "disable" }, timers: systemTimers });
 }
 
 /** Prometheus scrapes each replica; Alertmanager reaches either, as through a Service. */

@@ -57,7 +57,7 @@ describe("a half-written runbook in the folder", () => {
     expect(none.err).toContain("nothing was started; did you mean `sealwatch run good cluster=prod");
   });
 
-  it("is what doctor finds, with the place to correct, and what config check refuses", async () => {
+  it("is reported by doctor with its position, and refused by config check", async () => {
     await using files = await startHalfWritten();
     const { code, out } = await call(["doctor", "--json", "--config", files.config]);
     expect(code).toBe(1);

@@ -52,7 +52,7 @@ describe.each(FILES)("$name", ({ name, text, command, place }) => {
     });
   }
 
-  it("is refused in Windows-1252, with the place of the byte", async () => {
+  it("is refused in Windows-1252, with the position of the byte", async () => {
     expect(await callWith(Buffer.from(text, "latin1"))).toEqual({
       code: 2,
       said: expect.stringContaining(

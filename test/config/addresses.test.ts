@@ -37,7 +37,7 @@ describe("a node's address", () => {
   });
 
   it.each(["/v1", "/v1/", "/vault/v1", "/v1/sys/health", "/ui", "/ui/", "/ui/vault/dashboard"])(
-    "is refused with %s, at its place",
+    "is refused with %s, at its position",
     async (path) => {
       expect(await findings(KEYS.node(`https://a.example${path}`))).toEqual([
         expect.stringMatching(/^c\.yaml:5:18: "address" is refused: it leads into the API or the web UI/u),

@@ -12,8 +12,8 @@ async function load(backup: object, files: Record<string, string> = {}) {
   return await loadConfig({ file: "/etc/sealwatch/sealwatch.yaml", env: { SET: "secret" }, readers });
 }
 
-async function findingsOf(place: object, files?: Record<string, string>): Promise<readonly string[]> {
-  const loading = await load({ name: "cloud", ...place }, files);
+async function findingsOf(destination: object, files?: Record<string, string>): Promise<readonly string[]> {
+  const loading = await load({ name: "cloud", ...destination }, files);
   if (!loading.ok) return loading.findings.map(({ message }) => `error: ${message}`);
   return loading.warnings.map(({ message }) => `warning: ${message}`);
 }
@@ -22,7 +22,7 @@ const SET = { env: "SET" };
 const gcs = (more: object) => ({ gcs: { bucket: "backups", ...more } });
 const azure = (more: object) => ({ azure: { account: "acme", container: "backups", ...more } });
 
-describe("places at Google and Azure in the configuration", () => {
+describe("backup destinations at Google and Azure in the configuration", () => {
   it("accepts the examples of the manual", async () => {
     const manual = await readFile(join(packageRoot, "docs/backup-destinations.md"), "utf8");
     const examples = [...manual.matchAll(/```yaml\n(backups:\n.*\n +(?:gcs|azure):\n[^`]*)```/gu)];
@@ -44,8 +44,8 @@ describe("places at Google and Azure in the configuration", () => {
     [azure({ clientSecret: SET, clientId: "id" }), "give its `tenantId` and `clientId`"],
     [azure({ endpoint: "http://acme.example" }), "only sent over TLS"],
     [{ ...gcs({}), ...azure({}) }, "keep `gcs` or `azure`"],
-  ])("refuses %j", async (place, said) => {
-    expect(await findingsOf(place)).toContainEqual(expect.stringMatching(new RegExp(`^error: .*${said}`, "u")));
+  ])("refuses %j", async (destination, said) => {
+    expect(await findingsOf(destination)).toContainEqual(expect.stringMatching(new RegExp(`^error: .*${said}`, "u")));
   });
 
   it.each([
@@ -54,8 +54,8 @@ describe("places at Google and Azure in the configuration", () => {
     [azure({ accountKey: { env: "UNSET" } }), "variable UNSET"],
     [azure({ sasToken: { file: "sas" } }), "file /etc/sealwatch/sas: there is no such file"],
     [azure({ tenantId: "t", clientId: "c", clientSecret: { env: "UNSET" } }), "variable UNSET"],
-  ])("warns of the missing secret in %j", async (place, said) => {
-    expect(await findingsOf(place)).toEqual([expect.stringMatching(new RegExp(`^warning: .*${said}`, "u"))]);
+  ])("warns of the missing secret in %j", async (destination, said) => {
+    expect(await findingsOf(destination)).toEqual([expect.stringMatching(new RegExp(`^warning: .*${said}`, "u"))]);
   });
 
   it("takes a key file of several lines, and warns of one that is not JSON without quoting it", async () => {

@@ -1,4 +1,4 @@
-import { PLACE_KINDS } from "../../src/config/sections/backup/backup.ts";
+import { DESTINATION_KINDS } from "../../src/config/sections/backup/backup.ts";
 import { COLLECTORS } from "../../src/config/sections/exporter.ts";
 
 /** One file a mistake in test/fixtures/config, with all that is said about it. */
@@ -92,7 +92,7 @@ export const invalidConfigs: readonly { readonly name: string; readonly findings
       "4:16: raft discovery needs a node to ask: list at least one under `nodes` (choice)",
       "6:11: `token` is given already; keep `token` or `auth` (choice)",
       "8:15: `operatorToken` is given already; keep `operator` (a token for each approved call) or `operatorToken` (one for all) (choice)",
-      `10:9: a backup needs a destination: give \`${PLACE_KINDS.join("` or `")}\` (choice)`,
+      `10:9: a backup needs a destination: give \`${DESTINATION_KINDS.join("` or `")}\` (choice)`,
       "11:9: keep `directory` or `s3`: a backup has one destination (choice)",
       "12:27: `accessKeyId` and `secretAccessKey` belong together; give both or neither (choice)",
     ],

@@ -164,7 +164,7 @@ describe("without store.path the store", () => {
     expect(new Set([...files, await at("https://a.example"), await at("https://b.example")]).size).toBe(4);
   });
 
-  it("stays where it was made when a variable names a better place", async () => {
+  it("stays where it was made when a variable names a better directory", async () => {
     await using world = await machine({ "~/etc/c.yaml": PLAIN });
     const made = await world.store();
     await world.write(made);

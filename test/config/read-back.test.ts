@@ -1,5 +1,5 @@
 import { expect, it } from "@jest/globals";
-import { checkPlaces } from "../../src/config/check-places.ts";
+import { checkDestinations } from "../../src/config/check-destinations.ts";
 import { Config } from "../../src/config/schema.ts";
 
 it.each([
@@ -9,5 +9,5 @@ it.each([
 ])("warns that `keep` removes nothing in %j: %s", (destination, warns) => {
   const take = { every: "1h", token: { env: "TOKEN" }, keep: { last: 3 } };
   const config = Config.parse({ clusters: [{ name: "prod", backups: [{ name: "b", take, ...destination }] }] });
-  expect(checkPlaces(config).some(({ rule }) => rule === "no-read-back")).toBe(warns);
+  expect(checkDestinations(config).some(({ rule }) => rule === "no-read-back")).toBe(warns);
 });

@@ -109,7 +109,7 @@ describe("what is left of a configuration that is wrong in a part", () => {
     expect(rest?.leftOut.map(({ part }) => part).toSorted()).toEqual(parts);
     expect(rest?.config.clusters.map(({ name }) => name)).toEqual(clusters);
     for (const part of rest?.leftOut ?? []) expect(part.findings.length).toBeGreaterThan(0);
-    // What is said strictly and what is left out have the same places.
+    // The findings of the strict load and of the omitted parts have the same positions.
     expect(rest?.leftOut.flatMap((part) => part.findings)).toEqual(expect.arrayContaining([findings[0]]));
   });
 

@@ -241,7 +241,7 @@ rate_limit:
       says: `web.yaml:2:3: "rate_limit" is refused: a burst of 0 would refuse every request; write at least 1 (invalid-value)`,
     },
     { name: "YAML that is none", text: "a: [", says: /^web\.yaml:1:5: /u },
-  ])("refuses $name, with the place", async ({ text, says }) => {
+  ])("refuses $name, with the position", async ({ text, says }) => {
     const findings = await load(text);
 
     expect(findings).toEqual(

@@ -91,7 +91,7 @@ export function checkContract(check: Check): void {
   });
 }
 
-/** Names the places of a type of which nothing is known before they are there. */
+/** Lists the paths in a type whose type is not known statically. */
 function untyped(type: ValueType, path = "result"): string[] {
   if (type === "any") return [path];
   if (typeof type === "string") return [];

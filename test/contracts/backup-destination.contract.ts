@@ -1,24 +1,24 @@
 import { describe, expect, it } from "@jest/globals";
 import type { BackupDestination } from "../../src/backup/listing.ts";
-import { anyPlaceContract } from "./any-place.contract.ts";
+import { anyDestinationContract } from "./any-destination.contract.ts";
 
-/** A place where backups land, empty at first, with a destination that lists it. */
-export type Place = AsyncDisposable & {
+/** An empty directory or bucket, with a destination that lists it. */
+export type DestinationFixture = AsyncDisposable & {
   readonly destination: BackupDestination;
   readonly put: (name: string, bytes?: number) => Promise<void>;
   /** Has time go on: what is put from now on is newer than all before it. */
   readonly tick: () => Promise<void>;
   /** Writes a second name for an object, with the same content. */
   readonly copy: (from: string, to: string) => Promise<void>;
-  /** Takes the place itself away. */
+  /** Removes the directory or bucket itself. */
   readonly remove: () => Promise<void>;
 };
 
 const never = new AbortController().signal;
 
-/** What every destination keeps; `open` gives an empty place whose backups end in the suffix. */
-export function backupDestinationContract(open: (suffix: string) => Promise<Place>): void {
-  anyPlaceContract(async () => await open(".snap"));
+/** The contract of every destination; `open` returns an empty one whose backups end in the suffix. */
+export function backupDestinationContract(open: (suffix: string) => Promise<DestinationFixture>): void {
+  anyDestinationContract(async () => await open(".snap"));
   describe("as a destination", () => {
     backups(open);
     names(open);
@@ -27,11 +27,11 @@ export function backupDestinationContract(open: (suffix: string) => Promise<Plac
   });
 }
 
-function backups(open: (suffix: string) => Promise<Place>): void {
+function backups(open: (suffix: string) => Promise<DestinationFixture>): void {
   it("says that there is no backup at all", async () => {
-    await using place = await open(".snap");
+    await using fixture = await open(".snap");
 
-    expect(await place.destination.list(never)).toEqual({
+    expect(await fixture.destination.list(never)).toEqual({
       objects: 0,
       partialObjects: 0,
       newest: undefined,
@@ -43,15 +43,15 @@ function backups(open: (suffix: string) => Promise<Place>): void {
   });
 
   it("finds the newest and the one before it by their times, not by their names", async () => {
-    await using place = await open(".snap");
-    await place.put("m.snap", 2000);
-    await place.tick();
-    await place.put("z.snap", 4000);
-    await place.tick();
+    await using fixture = await open(".snap");
+    await fixture.put("m.snap", 2000);
+    await fixture.tick();
+    await fixture.put("z.snap", 4000);
+    await fixture.tick();
     const before = Math.floor(Date.now() / 1000) * 1000;
-    await place.put("a.snap", 3000);
+    await fixture.put("a.snap", 3000);
 
-    const { objects, newest, previous, recent, oldest } = await place.destination.list(never);
+    const { objects, newest, previous, recent, oldest } = await fixture.destination.list(never);
 
     expect(objects).toBe(3);
     expect(newest).toMatchObject({ name: "a.snap", sizeBytes: 3000 });
@@ -62,13 +62,14 @@ function backups(open: (suffix: string) => Promise<Place>): void {
   });
 
   it("takes what is half-written for no backup, however new", async () => {
-    await using place = await open(".snap");
-    await place.put("vault.snap");
-    await place.tick();
-    for (const name of ["next.snap.tmp", "next.snap.part", "next.partial", ".next.snap.Ab3dEf"]) await place.put(name);
-    await place.put("empty.snap", 0);
+    await using fixture = await open(".snap");
+    await fixture.put("vault.snap");
+    await fixture.tick();
+    for (const name of ["next.snap.tmp", "next.snap.part", "next.partial", ".next.snap.Ab3dEf"])
+      await fixture.put(name);
+    await fixture.put("empty.snap", 0);
 
-    expect(await place.destination.list(never)).toMatchObject({
+    expect(await fixture.destination.list(never)).toMatchObject({
       objects: 1,
       partialObjects: 5,
       newest: { name: "vault.snap" },
@@ -76,22 +77,22 @@ function backups(open: (suffix: string) => Promise<Place>): void {
   });
 
   it("takes nothing under 1 KiB for a backup, and finds the last good one behind any number of those", async () => {
-    await using place = await open(".snap");
-    await place.put("good.snap", 1024);
-    await place.tick();
-    for (let night = 0; night < 9; night += 1) await place.put(`night-${night}.snap`, night === 0 ? 1023 : 10);
+    await using fixture = await open(".snap");
+    await fixture.put("good.snap", 1024);
+    await fixture.tick();
+    for (let night = 0; night < 9; night += 1) await fixture.put(`night-${night}.snap`, night === 0 ? 1023 : 10);
 
-    const { brokenSince = [], ...listing } = await place.destination.list(never);
+    const { brokenSince = [], ...listing } = await fixture.destination.list(never);
 
     expect(listing).toMatchObject({ objects: 1, partialObjects: 9, newest: { name: "good.snap" } });
     expect(new Set(brokenSince.map(({ flaw }) => flaw))).toEqual(new Set(["too-small"]));
   });
 
   it("takes ten bytes called latest for no backup either", async () => {
-    await using place = await open(".snap");
-    await place.put("latest.snap", 10);
+    await using fixture = await open(".snap");
+    await fixture.put("latest.snap", 10);
 
-    expect(await place.destination.list(never)).toMatchObject({
+    expect(await fixture.destination.list(never)).toMatchObject({
       objects: 0,
       newest: undefined,
       brokenSince: [{ name: "latest.snap", flaw: "too-small" }],
@@ -99,19 +100,19 @@ function backups(open: (suffix: string) => Promise<Place>): void {
   });
 
   it("counts a backup that does not look like a snapshot, and says so", async () => {
-    await using place = await open(".snap");
-    await place.put("vault.snap");
+    await using fixture = await open(".snap");
+    await fixture.put("vault.snap");
 
-    expect(await place.destination.list(never)).toMatchObject({ objects: 1, doubt: "unknown-format" });
+    expect(await fixture.destination.list(never)).toMatchObject({ objects: 1, doubt: "unknown-format" });
   });
 }
 
-function names(open: (suffix: string) => Promise<Place>): void {
+function names(open: (suffix: string) => Promise<DestinationFixture>): void {
   it("counts what is called otherwise as ignored, and names one that resembles a backup", async () => {
-    await using place = await open(".snap");
-    for (const name of ["vault.snap.gz", "zzz.md", "snap", "VAULT.SNAP.GZ"]) await place.put(name);
+    await using fixture = await open(".snap");
+    for (const name of ["vault.snap.gz", "zzz.md", "snap", "VAULT.SNAP.GZ"]) await fixture.put(name);
 
-    expect(await place.destination.list(never)).toMatchObject({
+    expect(await fixture.destination.list(never)).toMatchObject({
       objects: 0,
       partialObjects: 0,
       newest: undefined,
@@ -123,43 +124,43 @@ function names(open: (suffix: string) => Promise<Place>): void {
   });
 
   it("neither counts nor reports the metadata beside a backup", async () => {
-    await using place = await open(".snap");
-    for (const name of ["vault.snap", "vault.snap.json"]) await place.put(name);
+    await using fixture = await open(".snap");
+    for (const name of ["vault.snap", "vault.snap.json"]) await fixture.put(name);
 
-    const listing = await place.destination.list(never);
+    const listing = await fixture.destination.list(never);
 
     expect(listing).toMatchObject({ objects: 1, partialObjects: 0, newest: { name: "vault.snap" } });
     expect(listing).not.toHaveProperty("ignored");
   });
 
   it("takes the suffix in any letter case", async () => {
-    await using place = await open(".snap");
-    for (const name of ["A.SNAP", "b.Snap"]) await place.put(name);
+    await using fixture = await open(".snap");
+    for (const name of ["A.SNAP", "b.Snap"]) await fixture.put(name);
 
-    expect(await place.destination.list(never)).toMatchObject({ objects: 2, newest: { name: "b.Snap" } });
+    expect(await fixture.destination.list(never)).toMatchObject({ objects: 2, newest: { name: "b.Snap" } });
   });
 
   it("uses another suffix if one is configured", async () => {
-    await using place = await open(".snap.gz");
-    await place.put("bao_2026-11-22-0300.snap.gz");
-    await place.put("bao_2026-11-22-0400.snap");
+    await using fixture = await open(".snap.gz");
+    await fixture.put("bao_2026-11-22-0300.snap.gz");
+    await fixture.put("bao_2026-11-22-0400.snap");
 
-    expect(await place.destination.list(never)).toMatchObject({
+    expect(await fixture.destination.list(never)).toMatchObject({
       objects: 1,
       newest: { name: "bao_2026-11-22-0300.snap.gz" },
     });
   });
 }
 
-function pointers(open: (suffix: string) => Promise<Place>): void {
+function pointers(open: (suffix: string) => Promise<DestinationFixture>): void {
   it("does not take a copy called latest for a backup of its own", async () => {
-    await using place = await open(".snap");
-    await place.put("vault-1.snap", 2000);
-    await place.tick();
-    await place.put("vault-2.snap", 3000);
-    await place.copy("vault-2.snap", "vault-latest.snap");
+    await using fixture = await open(".snap");
+    await fixture.put("vault-1.snap", 2000);
+    await fixture.tick();
+    await fixture.put("vault-2.snap", 3000);
+    await fixture.copy("vault-2.snap", "vault-latest.snap");
 
-    expect(await place.destination.list(never)).toMatchObject({
+    expect(await fixture.destination.list(never)).toMatchObject({
       objects: 2,
       newest: { name: "vault-2.snap" },
       previous: { name: "vault-1.snap" },
@@ -168,20 +169,20 @@ function pointers(open: (suffix: string) => Promise<Place>): void {
   });
 
   it("sees that latest is still the backup before", async () => {
-    await using place = await open(".snap");
-    await place.put("vault-1.snap", 2000);
-    await place.copy("vault-1.snap", "latest.snap");
-    await place.tick();
-    await place.put("vault-2.snap", 3000);
+    await using fixture = await open(".snap");
+    await fixture.put("vault-1.snap", 2000);
+    await fixture.copy("vault-1.snap", "latest.snap");
+    await fixture.tick();
+    await fixture.put("vault-2.snap", 3000);
 
-    expect(await place.destination.list(never)).toMatchObject({ objects: 2, pointerCurrent: false });
+    expect(await fixture.destination.list(never)).toMatchObject({ objects: 2, pointerCurrent: false });
   });
 
   it("takes a latest with nothing beside it for the backup that it is", async () => {
-    await using place = await open(".snap");
-    await place.put("latest.snap", 2000);
+    await using fixture = await open(".snap");
+    await fixture.put("latest.snap", 2000);
 
-    expect(await place.destination.list(never)).toMatchObject({
+    expect(await fixture.destination.list(never)).toMatchObject({
       objects: 1,
       newest: { name: "latest.snap", sizeBytes: 2000 },
       pointerCurrent: undefined,
@@ -189,12 +190,12 @@ function pointers(open: (suffix: string) => Promise<Place>): void {
   });
 }
 
-function failures(open: (suffix: string) => Promise<Place>): void {
-  it("says that the place is not there, and never that it is empty", async () => {
-    await using place = await open(".snap");
-    await place.remove();
+function failures(open: (suffix: string) => Promise<DestinationFixture>): void {
+  it("says that the destination is missing, and never that it is empty", async () => {
+    await using fixture = await open(".snap");
+    await fixture.remove();
 
-    await expect(place.destination.list(never)).rejects.toMatchObject({
+    await expect(fixture.destination.list(never)).rejects.toMatchObject({
       reason: "not-found",
       message: expect.stringMatching(/^cannot list backups in .+: .+; .+/u),
     });

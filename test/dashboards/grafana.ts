@@ -1,7 +1,7 @@
 /* What Grafana does with a dashboard's JSON, as far as these dashboards need it: variables, queries and colours. */
 import { z } from "zod";
 import type { FieldConfig } from "@grafana/grafana-foundation-sdk/dashboard";
-import { dashboardJson, type DashboardJson, type PlacedPanel } from "../../tools/dashboards/dashboard.ts";
+import { dashboardJson, type DashboardJson, type PositionedPanel } from "../../tools/dashboards/dashboard.ts";
 import { DASHBOARDS } from "../../tools/dashboards/index.ts";
 import type { Json } from "../../tools/dashboards/panels.ts";
 
@@ -52,7 +52,7 @@ export async function runQuery(
     }));
 }
 
-export async function runPanel({ targets }: PlacedPanel, view: View): Promise<Series[]> {
+export async function runPanel({ targets }: PositionedPanel, view: View): Promise<Series[]> {
   return (await Promise.all(targets.map(async (target) => await runQuery(target, view)))).flat();
 }
 

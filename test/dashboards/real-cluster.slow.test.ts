@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from "@jest/globals";
 import type { ServerProduct } from "../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
-import type { PlacedPanel } from "../../tools/dashboards/dashboard.ts";
+import type { PositionedPanel } from "../../tools/dashboards/dashboard.ts";
 import { UNKNOWN } from "../../tools/dashboards/panels.ts";
 import { NEVER } from "../../tools/dashboards/queries.ts";
 import { describeWith } from "../support/real.ts";
@@ -139,7 +139,7 @@ function suite(product: ServerProduct): void {
   });
 }
 
-function panel(title: string): PlacedPanel {
+function panel(title: string): PositionedPanel {
   const found = PANELS.find((each) => each.title === title);
   if (found === undefined) throw new Error(`there is no panel ${title}`);
   return found;
@@ -157,7 +157,7 @@ async function shown(title: string, view: View): Promise<readonly string[]> {
   });
 }
 
-function hasData({ type }: PlacedPanel, series: readonly Series[]): boolean {
+function hasData({ type }: PositionedPanel, series: readonly Series[]): boolean {
   const isKnown = (value: number) => Number.isFinite(value) && !(type === "state-timeline" && value === UNKNOWN);
   return series.some(({ points }) => points.some(([, value]) => isKnown(value)));
 }

@@ -42,8 +42,11 @@ describe("one trouble has one story", () => {
         check: await saidByCheck(cluster),
       }))),
     };
-    for (const [place, text] of Object.entries(texts))
-      expect({ place, missing: says.filter((sentence) => !text.includes(sentence)) }).toEqual({ place, missing: [] });
+    for (const [surface, text] of Object.entries(texts))
+      expect({ place: surface, missing: says.filter((sentence) => !text.includes(sentence)) }).toEqual({
+        place: surface,
+        missing: [],
+      });
   });
 });
 

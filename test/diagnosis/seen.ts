@@ -120,8 +120,8 @@ export function newProblem(traits: ProblemTraits): Problem {
 
 /** A healthy voter as the leader lists it, and what differs. */
 export function member(node: string, differs: Partial<Member> = {}): Member {
-  const place = { id: node, node, address: `${node}:8201`, leader: node === "vault-0" };
-  return { ...place, voter: true, healthy: true, lastContactMs: 1000, ...differs };
+  const identity = { id: node, node, address: `${node}:8201`, leader: node === "vault-0" };
+  return { ...identity, voter: true, healthy: true, lastContactMs: 1000, ...differs };
 }
 
 function nodeView(name: string, sketch: NodeSketch): NodeView {

@@ -8,7 +8,7 @@ import { serve } from "./serve.ts";
 /** More than the buffers of both ends hold together, so that a page is never out before it is read. */
 const help = "x".repeat(32 * 1024 * 1024);
 
-it("a client that does not read its page loses its place", async () => {
+it("a client that does not read its page loses its slot", async () => {
   const waiting = new Map<() => void, number>();
   const timers: Timers = {
     after: (milliseconds, callback) => {
@@ -33,7 +33,7 @@ it("a client that does not read its page loses its place", async () => {
   expect(waiting.size).toBe(0);
 });
 
-/** Of the headers alone: they take a place too, but for no time. */
+/** Of the headers alone: they take a slot too, but for no time. */
 async function status(url: string): Promise<number> {
   return (await fetch(`${url}/metrics`, { method: "HEAD" })).status;
 }

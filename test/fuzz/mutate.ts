@@ -43,7 +43,7 @@ export function mutateBytes(dice: Dice, bytes: Buffer): Buffer {
   return Buffer.concat([bytes.subarray(0, at), Buffer.from(added), bytes.subarray(at + removed)]);
 }
 
-/** Changes one place in a JSON value, which stays JSON. */
+/** Changes one position in a JSON value, which stays JSON. */
 export function mutateJson(dice: Dice, value: unknown, words: readonly string[]): unknown {
   const entries = typeof value === "object" && value !== null ? Object.entries(value) : [];
   if (entries.length === 0 || dice.chance(0.05)) return replace(dice, value, words);

@@ -40,7 +40,7 @@ const job = (namespace: string, name: string, more: object = {}) => ({
   cronJob: { namespace, name, ...more },
 });
 
-describeWith(["helm"], "the chart, for places of backups", () => {
+describeWith(["helm"], "the chart, for backup destinations", () => {
   it("lets the service account get exactly the configured CronJobs, and mounts its token", async () => {
     const { of, pod } = await render([job("vault", "hourly"), job("bao", "copy"), job("vault", "daily")]);
 

@@ -315,7 +315,7 @@ describeWith(["helm"], "the chart under the real helm", () => {
       expect(shared.one("PodDisruptionBudget").spec).toMatchObject({ maxUnavailable: 1 });
     });
 
-    it("takes the place of the file and its claim", () => {
+    it("replaces the file and its claim", () => {
       const [container] = shared.pod.containers;
 
       expect(Config.parse(shared.config).store).toMatchObject({ postgres: { host: "db.example.org" } });

@@ -18,7 +18,7 @@ export type RealWorld = AsyncDisposable & {
   readonly workload: Workload;
 };
 
-const PLACE = { namespace: "vault", statefulSet: "vault" };
+const LOCATION = { namespace: "vault", statefulSet: "vault" };
 const selfHealing = SELF_HEALER_KINDS.map((kind) => ({ kind, namespace: "deploy", name: "vault" }));
 
 /** Three real nodes with a Shamir seal, as the pods of a StatefulSet with the strategy `RollingUpdate`. */
@@ -27,13 +27,13 @@ export async function startRealWorld(product: ServerProduct): Promise<RealWorld>
   const api = stack.use(await startKubernetesApi());
   const cluster = stack.use(await openBaoForTest({ product, nodes: 3, multiplier: 5 }));
   const variant = { strategy: "RollingUpdate", selfHealers: selfHealing, playsSelfHealers: false } as const;
-  const pods = stack.use(await startPods(api, cluster, { ...PLACE, ...variant }));
+  const pods = stack.use(await startPods(api, cluster, { ...LOCATION, ...variant }));
   const account = await createServiceAccount(api, "sealwatch", "sealwatch");
   const needs = [...checks.values(), ...actions.values()].flatMap(({ kubernetes = [] }) => kubernetes);
-  const grants = grantsFor([...new Set(needs)], { ...PLACE, selfHealing });
+  const grants = grantsFor([...new Set(needs)], { ...LOCATION, selfHealing });
   await account.grant(grants);
   const workload = openWorkload(
-    { ...PLACE, selfHealing, dataVolume: "data", readOnly: false, pods: new Map() },
+    { ...LOCATION, selfHealing, dataVolume: "data", readOnly: false, pods: new Map() },
     { kubeconfigFile: account.kubeconfigFile, env: {} },
   );
   const owned = stack.move();

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { s3Failure } from "../../src/backup/places/s3-failure.ts";
+import { s3Failure } from "../../src/backup/destinations/s3-failure.ts";
 import { verdictOnConnection } from "../../src/cloud/cloud-failure.ts";
 import { explainConnection } from "../../src/lib/connection-error.ts";
 import { requestFailure } from "../../src/lib/wire/service-client.ts";

@@ -20,7 +20,7 @@ describe("a file that people wrote", () => {
     ["UTF-8 that is cut in a character", Buffer.from("ä\n€").subarray(0, -1), 2, 1, "the byte 0xE2"],
     ["UTF-16 without a mark", utf16("name: a"), 1, 2, "UTF-16 without a byte-order mark"],
     ["UTF-16 that is cut", utf16("\uFEFFa\nbc").subarray(0, -1), 2, 2, "broken UTF-16"],
-  ])("is refused in %s, with the place and the cause", (_, bytes, line, column, cause) => {
+  ])("is refused in %s, with the position and the cause", (_, bytes, line, column, cause) => {
     expect(() => decodeText(bytes)).toThrow(
       expect.objectContaining({ line, column, message: expect.stringContaining(cause) }),
     );

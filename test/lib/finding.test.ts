@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { formatFinding } from "../../src/lib/finding.ts";
 
 describe("formatFinding", () => {
-  it("begins with the place in the form that editors and terminals turn into a link", () => {
+  it("begins with the position in the form that editors and terminals turn into a link", () => {
     const finding = {
       file: "runbooks/lost-peer.yaml",
       line: 12,

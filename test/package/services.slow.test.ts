@@ -187,9 +187,9 @@ describeWith(NEEDS, "the installed tarball reaches", () => {
     expect((await client.listTools()).tools.length).toBeGreaterThan(3);
   });
 
-  it.each(["s3", "azure", "gcs"])("%s, to fetch a snapshot", async (place) => {
-    const target = `${file}.${place}.snap`;
-    const args = [main, "snapshot", "fetch", "-c", file, "--from", place, "--snapshot", "a.snap", target];
+  it.each(["s3", "azure", "gcs"])("%s, to fetch a snapshot", async (destination) => {
+    const target = `${file}.${destination}.snap`;
+    const args = [main, "snapshot", "fetch", "-c", file, "--from", destination, "--snapshot", "a.snap", target];
     await promisify(execFile)(process.execPath, args, { env });
     expect((await readFile(target)).equals(SNAPSHOT)).toBe(true);
   });

@@ -110,7 +110,7 @@ describe("compare", () => {
 });
 
 describe("diff", () => {
-  it("keeps what both have, in the place where it stands", () => {
+  it("keeps common lines at their position", () => {
     expect(diff(["a", "b", "c", "d"], ["a", "x", "c", "e", "d"])).toEqual(["  a", "- b", "+ x", "  c", "+ e", "  d"]);
   });
 });

@@ -66,7 +66,7 @@ describe("the repository", () => {
     expect(having((text) => REGISTRY.exec(text)?.[0])).toEqual([]);
   });
 
-  it("locks packages by content and not by the place where somebody got them", async () => {
+  it("locks packages by content and not by download URL", async () => {
     const lock = JSON.parse((await readText("package-lock.json")) ?? "") as {
       packages: Readonly<Record<string, { resolved?: string; integrity?: string; link?: boolean }>>;
     };

@@ -45,7 +45,7 @@ describe("the linter", () => {
 
 const HEADER =
   "id: x\ntitle: t\nmeaning: m\nimpact: i\nverify: v\nescalate: e\ninputs:\n  cluster: { type: cluster }\n";
-const places = (text: string) => findingsIn(`${HEADER}${text}`).map((found) => found.replace(/:.*\(/u, " ("));
+const positions = (text: string) => findingsIn(`${HEADER}${text}`).map((found) => found.replace(/:.*\(/u, " ("));
 
 describe("a runbook with a mistake of form", () => {
   it("has the mistakes of its other steps reported in the same pass", () => {
@@ -58,7 +58,7 @@ describe("a runbook with a mistake of form", () => {
       - { id: c, chek: vault.seal-status }
       - { id: d, say: "\${inputs.clustr}" }
 `;
-    expect(places(text)).toEqual([
+    expect(positions(text)).toEqual([
       "10 (unknown-key)",
       "10 (unknown-action)",
       "11 (unknown-action)",
@@ -74,7 +74,7 @@ steps:
   - { id: b, chek: vault.seal-status }
   - { id: c, say: "\${inputs.node} \${steps.b.sealed}" }
 `;
-    expect(places(text)).toEqual(["9 (invalid-value)", "11 (unknown-key)", "12 (invalid-value)"]);
+    expect(positions(text)).toEqual(["9 (invalid-value)", "11 (unknown-key)", "12 (invalid-value)"]);
   });
 
   it("has other mistakes reported, also when their messages happen to have the name of the broken step", () => {
@@ -83,7 +83,7 @@ steps:
   - { id: b, say: "\${steps.nowhere.known}" }
   - { id: c, ask: Paste the root token, answer: { type: string }, titel: Token }
 `;
-    expect(places(text)).toEqual([
+    expect(positions(text)).toEqual([
       "10 (unknown-key)",
       "11 (use-before-exists)",
       "12 (secret-input)",
@@ -94,7 +94,7 @@ steps:
 
 describe("an input", () => {
   const described = (description: string, type = "type: string") =>
-    places(`  x: { ${type}, description: "${description}" }\nsteps: [{ id: a, say: a }]\n`);
+    positions(`  x: { ${type}, description: "${description}" }\nsteps: [{ id: a, say: a }]\n`);
 
   it.each([
     "Name of the password policy",

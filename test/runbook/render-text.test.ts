@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import fc from "fast-check";
 import type { Json } from "../../src/lib/json.ts";
 import type { Scope } from "../../src/runbook/expression/types.ts";
-import { createPlaceCompiler } from "../../src/runbook/places.ts";
+import { createFieldCompiler } from "../../src/runbook/field-compiler.ts";
 import { writeCauses, writeCommands, writeText } from "../../src/runbook/render-text.ts";
 import type { Choice, Text } from "../../src/runbook/text.ts";
 
@@ -10,7 +10,7 @@ const scope: Scope = { steps: { object: { seal: { object: { sealed: "bool", prog
 const names = { seal: "steps.seal" };
 
 function compiler() {
-  return createPlaceCompiler([], names);
+  return createFieldCompiler([], names);
 }
 
 const reading = (seal: Json | undefined) => ({ steps: seal === undefined ? {} : { seal } });

@@ -3,7 +3,7 @@ import type { FieldConfig } from "@grafana/grafana-foundation-sdk/dashboard";
 import { linear } from "../../src/lib/chart/layout.ts";
 import { textWidth } from "../../src/lib/chart/text-width.ts";
 import { timeTicks, valueTicks } from "../../src/lib/chart/ticks.ts";
-import type { DashboardJson, PlacedPanel } from "../../tools/dashboards/dashboard.ts";
+import type { DashboardJson, PositionedPanel } from "../../tools/dashboards/dashboard.ts";
 import type { Json } from "../../tools/dashboards/panels.ts";
 import { display, runPanel, runQuery, type Series, type View } from "../dashboards/grafana.ts";
 
@@ -56,7 +56,7 @@ export async function renderDashboard(board: DashboardJson, view: View): Promise
   return `<!doctype html><style>${STYLE}</style>${header}<main>${(await Promise.all(panels)).join("")}</main>`;
 }
 
-function renderPanel(panel: PlacedPanel, series: readonly Series[], marks: readonly Mark[], view: View): string {
+function renderPanel(panel: PositionedPanel, series: readonly Series[], marks: readonly Mark[], view: View): string {
   const field = panel.fieldConfig?.defaults ?? {};
   if (series.length === 0) return `<figure>${colored(field, undefined)}</figure>`;
   if (panel.type === "table") return renderTable(panel, series);
@@ -125,7 +125,7 @@ function bands(field: Field, series: readonly Series[], { x, view, bottom }: Plo
   });
 }
 
-function renderTable({ transformations, fieldConfig }: PlacedPanel, series: readonly Series[]): string {
+function renderTable({ transformations, fieldConfig }: PositionedPanel, series: readonly Series[]): string {
   const names = transformations?.[1]?.options.renameByName as Readonly<Record<string, string>>;
   const columns = Object.entries(names).map(([label, name]) => {
     const properties = fieldConfig?.overrides.find(({ matcher }) => matcher.options === name)?.properties ?? [];

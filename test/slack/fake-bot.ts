@@ -193,8 +193,8 @@ export function fakeBot(change: Overrides = {}, role?: Role): FakeBot {
 /** A click on a button in a thread. */
 export function clickOf(slackId: string, value: string, role?: Role): Click {
   const actor: Actor = { id: slackId, name: slackId, role, groups: [] };
-  const place = { channel: CHANNEL, threadTs: "1.000100" };
-  return { identify: async () => actor, slackId, value, triggerId: "1.2.3", place };
+  const location = { channel: CHANNEL, threadTs: "1.000100" };
+  return { identify: async () => actor, slackId, value, triggerId: "1.2.3", location };
 }
 
 /**

@@ -111,7 +111,7 @@ async function makeCertificate(directory: string, as: Ids | undefined) {
   return { caFile: authority.caFile, settings: { ssl: "on", ssl_cert_file: certFile, ssl_key_file: keyFile } };
 }
 
-type Place = {
+type ServerLocation = {
   readonly directory: string;
   readonly port: number;
   readonly args: readonly string[];
@@ -126,12 +126,12 @@ async function unprivileged(): Promise<Ids | undefined> {
   return { uid: await idOf("-u"), gid: await idOf("-g") };
 }
 
-function server(place: Place, as: Ids | undefined): Omit<RunningPostgresql, keyof AsyncDisposable> {
-  const { directory, port, caFile } = place;
+function server(location: ServerLocation, as: Ids | undefined): Omit<RunningPostgresql, keyof AsyncDisposable> {
+  const { directory, port, caFile } = location;
   let postmaster: OwnedProcess | undefined;
   const administratorOf = (database: string): ClientConfig => {
-    const place = { host: "127.0.0.1", port, database };
-    return { ...place, ...ADMINISTRATOR, ssl: false, connectionTimeoutMillis: 2000 };
+    const location = { host: "127.0.0.1", port, database };
+    return { ...location, ...ADMINISTRATOR, ssl: false, connectionTimeoutMillis: 2000 };
   };
   const execute = async (database: string, sql: string) => {
     const client = new Client(administratorOf(database));
@@ -147,7 +147,7 @@ function server(place: Place, as: Ids | undefined): Omit<RunningPostgresql, keyo
     }
   };
   const start = async (): Promise<void> => {
-    postmaster = await startPostmaster(place, as);
+    postmaster = await startPostmaster(location, as);
     const early = new AbortController();
     void postmaster.ended.then(async (how) => early.abort(await earlyEnd(directory, how)));
     await waitFor("PostgreSQL ready", async () => await execute("postgres", "SELECT 1"), { signal: early.signal });
@@ -189,7 +189,7 @@ const CREATE_ROLE = `DO $$ BEGIN
   END IF;
 END $$`;
 
-async function startPostmaster({ directory, args }: Place, as: Ids | undefined): Promise<OwnedProcess> {
+async function startPostmaster({ directory, args }: ServerLocation, as: Ids | undefined): Promise<OwnedProcess> {
   const program = [requireBinary("postgresql"), ...args];
   // A change of the user forgets that the process is to end with us, so it is said again.
   const change = ["--reuid", as?.uid, "--regid", as?.gid, "--clear-groups", "--pdeathsig", "KILL", "--"].map(String);

@@ -5,7 +5,7 @@ import type { Scene, Stage } from "../alerts/scenes/scene.ts";
 import { describeOnBoth } from "../support/real.ts";
 import { every } from "./application.ts";
 import { startClients, type Clients, type Fault } from "./clients.ts";
-import { waitForSeries } from "./places.ts";
+import { waitForSeries } from "./surfaces.ts";
 import { expectReported } from "./expect-reported.ts";
 
 const SCRAPE_MS = 5000;

@@ -4,7 +4,7 @@ import { describeWith } from "../support/real.ts";
 import { hangDisk } from "../support/slow-disk.ts";
 import { every } from "./application.ts";
 import { restart } from "./operator.ts";
-import { waitForSeries } from "./places.ts";
+import { waitForSeries } from "./surfaces.ts";
 import { playTroubles } from "./play.ts";
 import type { Made, Stage, Trouble } from "./trouble.ts";
 

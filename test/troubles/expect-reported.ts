@@ -7,7 +7,7 @@ import type { TroubledWorld } from "./troubled-world.ts";
 const NOTICED_MS = 120_000;
 
 /**
- * Waits until Prometheus has exactly these problems, each as `name` or `name place`, and `sealwatch status` has too.
+ * Waits until Prometheus has exactly these problems, each as `name` or `name location`, and `sealwatch status` has too.
  * Returns what that says.
  */
 export async function expectReported(world: TroubledWorld, wanted: readonly string[], timeoutMs = NOTICED_MS) {

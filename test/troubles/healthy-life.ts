@@ -7,7 +7,7 @@ import { requireBinary } from "../support/binaries.ts";
 import { waitUntilSettled } from "../support/settled.ts";
 import { every } from "./application.ts";
 import { restart, rollOut, write } from "./operator.ts";
-import { waitForSeries } from "./places.ts";
+import { waitForSeries } from "./surfaces.ts";
 import { startTroubledWorld, USUAL_SCRAPE_MS, type TroubledWorld } from "./troubled-world.ts";
 
 /** How a healthy cluster lives, and for how long. */
@@ -60,10 +60,10 @@ const EVENTS: Readonly<Record<string, (life: Life) => Promise<unknown>>> = {
 
 /** Lets a cluster live as clusters do: it writes, changes its leader, is upgraded, restarted, and loses its network for a moment. */
 export async function liveHealthily(life: HealthyLife): Promise<LifeSeen> {
-  const { product, minutes, report, ...place } = life;
+  const { product, minutes, report, ...clusterOptions } = life;
   const binary = requireBinary(`${product}-previous`);
   await using world = await startTroubledWorld(
-    { binary, nodes: 3, links: true, tls: false, ...place },
+    { binary, nodes: 3, links: true, tls: false, ...clusterOptions },
     {},
     { scrapeMs: USUAL_SCRAPE_MS, readInterval: `${USUAL_SCRAPE_MS}ms` },
   );

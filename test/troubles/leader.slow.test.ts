@@ -12,7 +12,7 @@ import { describeOnBoth } from "../support/real.ts";
 import { waitUntilSettled } from "../support/settled.ts";
 import { startApplication } from "./application.ts";
 import { repeat, restart } from "./operator.ts";
-import { waitForSeries } from "./places.ts";
+import { waitForSeries } from "./surfaces.ts";
 import { expectReported } from "./expect-reported.ts";
 
 const SCRAPE_MS = 5000;

@@ -9,7 +9,7 @@ import { every } from "./application.ts";
 import { startClients, type Clients } from "./clients.ts";
 import { alertsEver } from "./healthy-life.ts";
 import { restart, write } from "./operator.ts";
-import { waitForSeries } from "./places.ts";
+import { waitForSeries } from "./surfaces.ts";
 import { startTroubledWorld, type TroubledWorld } from "./troubled-world.ts";
 
 const MINUTES = Number(process.env["SEALWATCH_ORDINARY_MINUTES"] ?? 30);

@@ -15,7 +15,7 @@ import {
   waitForOnly,
   waitForSeries,
   type Sought,
-} from "./places.ts";
+} from "./surfaces.ts";
 import type { Made, Trouble } from "./trouble.ts";
 import { HANGING_SCRAPE_MS, startTroubledWorld, USUAL_SCRAPE_MS, type TroubledWorld } from "./troubled-world.ts";
 

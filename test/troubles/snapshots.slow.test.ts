@@ -10,7 +10,7 @@ import { openBaoForTest } from "../support/openbao.ts";
 import { describeWith } from "../support/real.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { forceRestore, saveSnapshot } from "./operator.ts";
-import { waitForSeries } from "./places.ts";
+import { waitForSeries } from "./surfaces.ts";
 import { playTroubles } from "./play.ts";
 import type { Made, Stage, Trouble } from "./trouble.ts";
 import { FIRST_BACKUP } from "./troubled-world.ts";

@@ -46,9 +46,9 @@ export async function startTroubledWorld(
 ): Promise<TroubledWorld> {
   await using resources = new AsyncDisposableStack();
   const { path: backups } = resources.use(await temporaryDirectory());
-  const entry: DrillOptions["entry"] = (place) => ({
+  const entry: DrillOptions["entry"] = (location) => ({
     backups: cluster.storageStanza === undefined ? [{ name: "local", directory: backups, refresh: "5s" }] : [],
-    ...options.entry?.(place),
+    ...options.entry?.(location),
   });
   const drill = resources.use(await startDrill(cluster, { ...options, entry }));
   if (cluster.storageStanza === undefined) await saveSnapshot(drill.cluster, join(backups, FIRST_BACKUP));

@@ -59,10 +59,10 @@ describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "a malformed conne
     );
 
     const stored = await world.app.core.store.runs.read(ended.run.id);
-    const places = { errors: responses.map(errorText), stored, slack: world.slack.payloads(), log: world.log() };
+    const outputs = { errors: responses.map(errorText), stored, slack: world.slack.payloads(), log: world.log() };
     expect(JSON.stringify(responses)).toContain("Kiwi");
     expect(JSON.stringify(stored)).toContain("sslmode is invalid");
-    expect(Object.entries(places).flatMap(([name, held]) => (/Kiwi/u.test(JSON.stringify(held)) ? name : []))).toEqual(
+    expect(Object.entries(outputs).flatMap(([name, held]) => (/Kiwi/u.test(JSON.stringify(held)) ? name : []))).toEqual(
       [],
     );
   });

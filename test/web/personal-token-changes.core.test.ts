@@ -61,8 +61,8 @@ describe("a pasted personal token without a prefix", () => {
 
     expect(refusals.map((text) => text.includes("sealwatch token"))).toEqual([true, true, true]);
     const search = await pageAt(world, `/runs?q=${encodeURIComponent(token)}`, browser);
-    const places = [...refusals, search, await storedRun(runId), world.log(), JSON.stringify(world.slack.payloads())];
-    expect(places.findIndex((text) => text.includes(canary))).toBe(-1);
+    const outputs = [...refusals, search, await storedRun(runId), world.log(), JSON.stringify(world.slack.payloads())];
+    expect(outputs.findIndex((text) => text.includes(canary))).toBe(-1);
   });
 
   it.each(["message", "command"])("is noticed in a Slack %s as soon as its file has it", async (way) => {

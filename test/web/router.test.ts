@@ -93,7 +93,7 @@ describe("the overview", () => {
     expect(text).toContain(IS_SEALED);
   });
 
-  it("names broken runbooks with the place to correct, beside the good ones", async () => {
+  it("names broken runbooks with the position to correct, beside the good ones", async () => {
     const findings = [
       { file: "own.yaml", line: 7, column: 1, rule: "yaml-syntax", message: "it ends in the <b>middle" },
     ];
@@ -272,9 +272,9 @@ describe("a run's page", () => {
       "Ended, resolved: every step is done",
     ];
     const timeline = text.slice(positionOf(text, "Timeline"));
-    const places = sentences.map((sentence) => timeline.indexOf(sentence));
-    expect(places).not.toContain(-1);
-    expect(places).toEqual(places.toSorted((left, right) => left - right));
+    const positions = sentences.map((sentence) => timeline.indexOf(sentence));
+    expect(positions).not.toContain(-1);
+    expect(positions).toEqual(positions.toSorted((left, right) => left - right));
     expect(text).toContain(`${run.version} events, each hashed onto the one before. The chain's head is ${run.head}`);
     expect(text).toContain(run.run.runbookDigest);
   });

@@ -76,7 +76,7 @@ describe("the text of a template before a run", () => {
 });
 
 describe("the commands that start a run", () => {
-  it("have every input, and a place for those that are missing", () => {
+  it("have every input, and a placeholder for those that are missing", () => {
     expect(startCommands(lostPeer, { cluster: "prod" })).toEqual({
       slack: "/vault runbook lost-peer cluster=prod node=<node>",
       terminal: "sealwatch run lost-peer cluster=prod node=<node>",

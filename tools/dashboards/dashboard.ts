@@ -13,9 +13,9 @@ export type Dashboard = {
   readonly rows: readonly (readonly Panel[])[];
 };
 
-export type PlacedPanel = Omit<Panel, "height"> & { readonly id: number; readonly gridPos: Grafana.GridPos };
+export type PositionedPanel = Omit<Panel, "height"> & { readonly id: number; readonly gridPos: Grafana.GridPos };
 
-export type DashboardJson = Json<Omit<Grafana.Dashboard, "panels">> & { readonly panels: readonly PlacedPanel[] };
+export type DashboardJson = Json<Omit<Grafana.Dashboard, "panels">> & { readonly panels: readonly PositionedPanel[] };
 
 /** That of Grafana 10.0. Later versions migrate a dashboard when they load it. */
 const SCHEMA_VERSION = 38;
@@ -24,7 +24,7 @@ const TAG = "sealwatch";
 
 /** Gives Grafana's classic JSON model. */
 export function dashboardJson({ name, title, description, range, rows }: Dashboard): DashboardJson {
-  const panels = place(rows);
+  const panels = layOut(rows);
   const hasNodes = panels.some(({ targets }) => targets.some(({ expr }) => expr.includes("$node")));
   return {
     uid: `sealwatch-${name}`,
@@ -47,19 +47,19 @@ export function dashboardJson({ name, title, description, range, rows }: Dashboa
   };
 }
 
-function place(rows: Dashboard["rows"]): readonly PlacedPanel[] {
-  const placed: PlacedPanel[] = [];
+function layOut(rows: Dashboard["rows"]): readonly PositionedPanel[] {
+  const positioned: PositionedPanel[] = [];
   let y = 0;
   for (const row of rows) {
     const h = Math.max(...row.map(({ height }) => height));
     const edge = (index: number): number => Math.round((index * GRID_COLUMNS) / row.length);
     for (const [index, { height: _, ...panel }] of row.entries()) {
       const gridPos = { x: edge(index), y, w: edge(index + 1) - edge(index), h };
-      placed.push({ id: placed.length + 1, gridPos, ...panel });
+      positioned.push({ id: positioned.length + 1, gridPos, ...panel });
     }
     y += h;
   }
-  return placed;
+  return positioned;
 }
 
 /** Sorted by name, and looked up again when the time range changes. */

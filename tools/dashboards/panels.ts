@@ -9,14 +9,14 @@ import type * as Timeline from "@grafana/grafana-foundation-sdk/statetimeline";
 import type * as Table from "@grafana/grafana-foundation-sdk/table";
 import type * as Graph from "@grafana/grafana-foundation-sdk/timeseries";
 
-/** A type of the SDK as it is written in JSON: with text and numbers in the place of its enums. */
+/** A type of the SDK as it is written in JSON: with text and numbers instead of its enums. */
 export type Json<T> = T extends string ? `${T}` : T extends object ? { readonly [K in keyof T]: Json<T[K]> } : Plain<T>;
 
 type Plain<T> = T extends number ? number : T;
 
 export type Target = Json<Omit<Dataquery, "_implementsDataqueryVariant">>;
 
-/** A panel before it has its place. */
+/** A panel before it has its position. */
 export type Panel = Json<Omit<Grafana.Panel, "targets">> & {
   readonly targets: readonly Target[];
   readonly height: number;
@@ -30,7 +30,7 @@ type ValueLabel = readonly [text: string, color: Color];
 type Content = {
   readonly title: string;
   readonly description: string;
-  /** Shown in the place of missing data: why it may be missing. */
+  /** Shown instead of missing data: why it may be missing. */
   readonly empty: string;
   /** Grafana's id of the unit; `none` is a whole number. Default: a number that may be shortened, as in 1.2 K. */
   readonly unit?: "s" | "bytes" | "percentunit" | "reqps" | "ops" | "none";

@@ -57,12 +57,12 @@ export function createBackupAge(destinations: readonly DatedDestination[], clock
 }
 
 function evaluateListing(
-  place: DatedDestination | undefined,
+  source: DatedDestination | undefined,
   listed: PromiseSettledResult<VerifiedListing>,
   now: Timestamp,
 ): NewestBackup {
-  const destination = place?.destination.name ?? "";
-  const interval = place?.intervalMs === undefined ? {} : { intervalMs: place.intervalMs };
+  const destination = source?.destination.name ?? "";
+  const interval = source?.intervalMs === undefined ? {} : { intervalMs: source.intervalMs };
   if (listed.status === "rejected")
     return { found: undefined, leftOut: [`${destination}: ${toFailure(listed.reason).message}`] };
   const { newest, report } = listed.value;

@@ -36,10 +36,10 @@ function originOf(entry: Entry): TokenOrigin {
   const { auth } = entry;
   const secret = secretOf(entry);
   if (secret === undefined) return { kind: "none", file: "", variable: "", mount: "", role: "" };
-  const place = "file" in secret ? { file: secret.file, variable: "" } : { file: "", variable: secret.env };
-  if (auth === undefined) return { kind: "token", ...place, mount: "", role: "" };
+  const source = "file" in secret ? { file: secret.file, variable: "" } : { file: "", variable: secret.env };
+  if (auth === undefined) return { kind: "token", ...source, mount: "", role: "" };
   const mount = auth.mount.replaceAll(/^\/+|\/+$/gu, "");
-  return { kind: auth.method, ...place, mount, role: auth.method === "approle" ? "" : (auth.role ?? "") };
+  return { kind: auth.method, ...source, mount, role: auth.method === "approle" ? "" : (auth.role ?? "") };
 }
 
 function secretOf({ token, auth, tls }: Entry): SecretSource | undefined {

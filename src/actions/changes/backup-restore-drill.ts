@@ -31,10 +31,10 @@ export const backupRestoreDrill = defineAction({
   preconditions: async (context, { destination }) => {
     const drills = restoreDrillsOf(context);
     const lacks = await drills.lacks(context.cluster.name, destination, context);
-    const place = drills.placeOf(context.cluster.name);
+    const location = drills.locationOf(context.cluster.name);
     const ok = lacks.length === 0;
-    const text = ok ? `a scratch server can be started ${place}` : lacks.join("; ");
-    return [{ name: "scratch-server", ok, value: ok && place, text }];
+    const text = ok ? `a scratch server can be started ${location}` : lacks.join("; ");
+    return [{ name: "scratch-server", ok, value: ok && location, text }];
   },
   perform: async (context, { destination }) => {
     const { cluster, signal, progress = () => undefined } = context;

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { LIST_LEASES_POLICY, type LeasePlace } from "../../diagnosis/leases/list-leases.ts";
+import { LIST_LEASES_POLICY, type LeaseLocation } from "../../diagnosis/leases/list-leases.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { withChildNamespaces, type PolicyRule } from "../../lib/vault-policy.ts";
 import { irrevocableLeaseIds, prefixRevocation } from "../../vault/endpoints/leases.ts";
@@ -79,7 +79,10 @@ const action = defineAction({
     if (scope.mount === undefined)
       throw refusedCall(`cannot revoke below ${prefix}: ${scope.why}; correct the step's \`with\``);
     requireApproved(context, { fact: "scope", field: "mount" }, scope.mount, `the mount of ${prefix}`);
-    await active.change(inNamespace(scope.place.namespace, prefixRevocation(scope.place.prefix)), changeCall(context));
+    await active.change(
+      inNamespace(scope.location.namespace, prefixRevocation(scope.location.prefix)),
+      changeCall(context),
+    );
     return { prefix: canonicalPrefix(prefix) };
   },
   probe: async (context, { prefix }, { at }) =>
@@ -100,11 +103,11 @@ async function readFacts(context: ActionContext, active: VaultNode, prefix: stri
   // Do not count below a refused prefix: listing a whole mount can overload the server.
   if (scope.mount === undefined) return [scopeFact(prefix, scope)];
   const call: PolicyRule = {
-    path: revocationPath(scope.place),
+    path: revocationPath(scope.location),
     capabilities: ["update", "sudo"],
   };
   const [below, own, permitted] = await Promise.all([
-    readLeasesBelow(context, active, { ...scope.place, atMost: MANY }),
+    readLeasesBelow(context, active, { ...scope.location, atMost: MANY }),
     active.read(ownOrigin, nodeRead(context)),
     readPermittedPrecondition(context, active, [call], NAME),
   ]);
@@ -114,7 +117,7 @@ async function readFacts(context: ActionContext, active: VaultNode, prefix: stri
   return [scopeFact(prefix, scope), leasesFact(prefix, below), ownFact(prefix, holdsOwn), permitted];
 }
 
-function revocationPath({ namespace, prefix }: LeasePlace): string {
+function revocationPath({ namespace, prefix }: LeaseLocation): string {
   return `${namespace}sys/leases/revoke-prefix/${prefix.slice(0, -1)}`;
 }
 
@@ -125,7 +128,7 @@ function scopeFact(prefix: string, scope: PrefixScope): Precondition {
   const text = scope.logsOut
     ? `${prefix} lies below the auth method ${scope.mount}: these leases are logins, and REVOKING THEM LOGS OUT PEOPLE AND APPLICATIONS`
     : `${prefix} lies below the secrets engine ${scope.mount}`;
-  const where = scope.place.namespace === "" ? "" : `; the call goes to the namespace ${scope.place.namespace}`;
+  const where = scope.location.namespace === "" ? "" : `; the call goes to the namespace ${scope.location.namespace}`;
   return { name: "scope", ok: true, value, text: text + where, ...(scope.logsOut && { warning: true }) };
 }
 
@@ -151,19 +154,19 @@ function ownFact(prefix: string, own: boolean): Precondition {
  */
 async function probeLeases(context: ActionContext, prefix: string, since: Timestamp): Promise<Probe> {
   const active = await readActive(context);
-  const { place, why } = await readPrefixScope(context, active, prefix);
+  const { location, why } = await readPrefixScope(context, active, prefix);
   // A list in the wrong namespace is empty too.
   if (why !== undefined) return { verdict: "unknown", evidence: `cannot count the leases below ${prefix}: ${why}` };
-  const at = { ...place, atMost: COUNTED, samples: MAX_LOOKUPS };
+  const at = { ...location, atMost: COUNTED, samples: MAX_LOOKUPS };
   const first = await readLeasesBelow(context, active, at);
   if (isNone(first)) return { verdict: "done", evidence: `${active.name} lists no lease below ${prefix}` };
-  const irrevocable = await readIrrevocable(context, active, place);
+  const irrevocable = await readIrrevocable(context, active, location);
   const second = await readLeasesBelow(context, active, at);
   if (isNone(second)) return { verdict: "done", evidence: `${active.name} lists no lease below ${prefix}` };
   const left = `${describeCount(second)} left below ${prefix} on ${active.name}${irrevocable}`;
   if (second.more) return { verdict: "unknown", evidence: `${left}; too many to tell whether their number is falling` };
   if (second.count < first.count) return { verdict: "under-way", evidence: `${left}, and falling` };
-  const { older, newer } = await readLeasesSince(context, active, { ...place, ids: second.sampleIds, since });
+  const { older, newer } = await readLeasesSince(context, active, { ...location, ids: second.sampleIds, since });
   const young = older === 0 && irrevocable === "";
   if (young && newer === second.count)
     return { verdict: "done", evidence: `${left}, ${newer === 1 ? "" : "all "}created after the call` };
@@ -186,7 +189,7 @@ function isNone({ count, more }: LeasesBelow): boolean {
 async function readIrrevocable(
   context: ActionContext,
   active: VaultNode,
-  { namespace, prefix }: LeasePlace,
+  { namespace, prefix }: LeaseLocation,
 ): Promise<string> {
   const all = await active.read(inNamespace(namespace, irrevocableLeaseIds), nodeRead(context));
   const ids = all.filter((id) => id.startsWith(prefix));
@@ -213,7 +216,7 @@ type LeasesSince = { readonly older: number; readonly newer: number };
 async function readLeasesSince(
   context: ActionContext,
   active: VaultNode,
-  { namespace, ids, since }: LeasePlace & { readonly ids: readonly string[]; readonly since: Timestamp },
+  { namespace, ids, since }: LeaseLocation & { readonly ids: readonly string[]; readonly since: Timestamp },
 ): Promise<LeasesSince> {
   const after = since + (await readClockAhead(context, active)) + DOUBT_MS;
   let older = 0;

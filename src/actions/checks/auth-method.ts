@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { LeasePlace } from "../../diagnosis/leases/list-leases.ts";
+import type { LeaseLocation } from "../../diagnosis/leases/list-leases.ts";
 import { withChildNamespaces } from "../../lib/vault-policy.ts";
 import { sysAuthMethods } from "../../vault/endpoints/mounts.ts";
 import { inNamespace, NAMESPACES_POLICY } from "../../vault/endpoints/namespaces.ts";
@@ -77,11 +77,11 @@ type MethodTypes = ReadonlyMap<string, string>;
 /** `types` are the methods of the deepest namespace that the given path names. */
 type Found = { readonly namespace: string; readonly name: string; readonly types: MethodTypes };
 
-async function findMethod(context: ActionContext, active: VaultNode, place: LeasePlace): Promise<Found> {
-  const { namespace, prefix } = place;
+async function findMethod(context: ActionContext, active: VaultNode, location: LeaseLocation): Promise<Found> {
+  const { namespace, prefix } = location;
   const types = await readMethods(context, active, namespace);
   const name = prefix.replace(/^auth\//u, "").slice(0, -1);
-  const inner = types.has(`${name}/`) || !name.includes("/") ? "none" : await enterNamespace(context, active, place);
+  const inner = types.has(`${name}/`) || !name.includes("/") ? "none" : await enterNamespace(context, active, location);
   if (inner === "hidden" && prefix.includes("/auth/"))
     throw refusedCall(`cannot look for ${namespace}${name}: ${NAMESPACES_HIDDEN}; add them to its token's policy`);
   return typeof inner === "object" ? await findMethod(context, active, inner) : { namespace, name, types };

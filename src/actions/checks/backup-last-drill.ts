@@ -39,7 +39,7 @@ export const backupLastDrill = defineCheck({
       summary: last?.summary ?? "",
       age: last === undefined ? "" : formatDuration(Math.max(0, clock.now() - last.startedAt)),
       seconds: Math.ceil((last?.durationMs ?? 0) / 1000),
-      place: drills.placeOf(cluster.name),
+      place: drills.locationOf(cluster.name),
       lacks: lacks.join("; "),
     };
   },

@@ -39,7 +39,7 @@ export const clusterClientProblems = defineCheck({
     const wanted = asPrefix(typed);
     const found = OF_CLIENTS.flatMap((name) =>
       [...evaluation.problems, ...evaluation.consequences].filter(
-        (each) => each.name === name && (isOfUnknownMount(each) || concerns(placeOf(each, evaluation), wanted)),
+        (each) => each.name === name && (isOfUnknownMount(each) || concerns(locationOf(each, evaluation), wanted)),
       ),
     );
     const [first] = found;
@@ -52,7 +52,7 @@ export const clusterClientProblems = defineCheck({
       };
       return {
         state: "there" as const,
-        mount: wanted || placeOf(first, evaluation),
+        mount: wanted || locationOf(first, evaluation),
         quota: quotaOf(first, evaluation),
         ...details,
       };
@@ -72,7 +72,7 @@ function isOfUnknownMount({ name, mount }: FoundProblem): boolean {
   return name === "mount-slow" && mount === undefined;
 }
 
-function placeOf({ name, node, mount }: FoundProblem, { clients }: Evaluation): string {
+function locationOf({ name, node, mount }: FoundProblem, { clients }: Evaluation): string {
   const canary = name === "canary-failing" ? clients?.canaries.find((each) => each.name === node) : undefined;
   return mount ?? asPrefix(canary?.path ?? "");
 }
@@ -83,7 +83,7 @@ function quotaOf({ name }: FoundProblem, { outcomes }: Evaluation): string {
     : "";
 }
 
-function concerns(place: string, wanted: string): boolean {
-  if (wanted === "" || place === "") return wanted === "";
-  return [wanted, `auth/${wanted}`].some((each) => place.startsWith(each) || each.startsWith(place));
+function concerns(location: string, wanted: string): boolean {
+  if (wanted === "" || location === "") return wanted === "";
+  return [wanted, `auth/${wanted}`].some((each) => location.startsWith(each) || each.startsWith(location));
 }

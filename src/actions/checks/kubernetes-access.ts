@@ -29,15 +29,15 @@ export const kubernetesAccess = defineCheck({
     if (workload === undefined)
       return { configured: false, ...unable, namespace: "", stateful_set: "", summary: "Kubernetes is not configured" };
     const { namespace, statefulSet, readOnly } = workload.settings;
-    const place = { configured: true, namespace, stateful_set: statefulSet };
+    const location = { configured: true, namespace, stateful_set: statefulSet };
     try {
       await workload.statefulSet({ signal, timeoutMs: TIMEOUT_MS });
     } catch (error) {
       if (signal.aborted || !(error instanceof FailureError)) throw error;
-      return { ...place, ...unable, summary: `sealwatch ${error.message}` };
+      return { ...location, ...unable, summary: `sealwatch ${error.message}` };
     }
     const may = readOnly ? "may only read" : "can act on";
     const summary = `sealwatch ${may} the StatefulSet ${statefulSet} in namespace ${namespace}`;
-    return { ...place, reads: true, acts: !readOnly, summary };
+    return { ...location, reads: true, acts: !readOnly, summary };
   },
 });

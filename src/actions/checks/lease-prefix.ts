@@ -70,13 +70,13 @@ export const leasePrefix = defineCheck({
     const active = await context.cluster.activeNode(nodeRead(context));
     const scope = await readPrefixScope(context, active, given);
     const prefix = canonicalPrefix(given);
-    const place = { prefix, path: fromRootNamespace(context, prefix.slice(0, -1)) };
-    if (scope.mount === undefined) return { ...NOTHING, ...place, why: scope.why };
-    const below = await readLeasesBelow(context, active, { ...scope.place, atMost: COUNTED });
+    const location = { prefix, path: fromRootNamespace(context, prefix.slice(0, -1)) };
+    if (scope.mount === undefined) return { ...NOTHING, ...location, why: scope.why };
+    const below = await readLeasesBelow(context, active, { ...scope.location, atMost: COUNTED });
     return {
       prefix,
       // A quota on auth/userpass/login does not limit auth/userpass/login/alice.
-      path: below.isNested ? `${place.path}/*` : place.path,
+      path: below.isNested ? `${location.path}/*` : location.path,
       allowed: true,
       why: "",
       mount: scope.mount,
@@ -85,7 +85,7 @@ export const leasePrefix = defineCheck({
       more: below.more,
       count: describeCount(below),
       samples: [...below.samples],
-      longest_seconds: await readLongest(context, active, scope.place.namespace, below.sampleIds),
+      longest_seconds: await readLongest(context, active, scope.location.namespace, below.sampleIds),
     };
   },
 });

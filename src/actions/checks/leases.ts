@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { LIST_LEASES_POLICY, type LeasePlace } from "../../diagnosis/leases/list-leases.ts";
+import { LIST_LEASES_POLICY, type LeaseLocation } from "../../diagnosis/leases/list-leases.ts";
 import { NAMESPACES_POLICY } from "../../vault/endpoints/namespaces.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
@@ -52,8 +52,8 @@ export const leases = defineCheck({
 });
 
 /** A prefix without leases may begin with a namespace. */
-async function listWhereItIs(context: ActionContext, active: VaultNode, place: LeasePlace): Promise<LeaseList> {
-  const list = await listLeases(context, active, place);
-  const inner = list.names.length > 0 ? "none" : await enterNamespace(context, active, place);
+async function listWhereItIs(context: ActionContext, active: VaultNode, location: LeaseLocation): Promise<LeaseList> {
+  const list = await listLeases(context, active, location);
+  const inner = list.names.length > 0 ? "none" : await enterNamespace(context, active, location);
   return typeof inner === "object" ? await listWhereItIs(context, active, inner) : list;
 }

@@ -60,10 +60,10 @@ export function readOutputs(call: Call, reply: Reply): Values {
     if (found === undefined && optional) return [];
     const parsed = parseUntrusted(TYPES[type], converted(found, type));
     if (parsed.success) return [[name, parsed.data] as const];
-    const place = json === undefined ? "match of its pattern" : `field ${json}`;
-    const lack = json !== undefined && reply.json === undefined ? "is not JSON" : `has no ${place}`;
+    const source = json === undefined ? "match of its pattern" : `field ${json}`;
+    const lack = json !== undefined && reply.json === undefined ? "is not JSON" : `has no ${source}`;
     const wanted = type === "list" ? `list of at most ${MAX_ITEMS} texts` : type;
-    const why = found === undefined ? `the answer ${lack}` : `the ${place} is no ${wanted}`;
+    const why = found === undefined ? `the answer ${lack}` : `the ${source} is no ${wanted}`;
     const done = call.danger === "reading" ? "" : "the call was made and succeeded, but ";
     throw new FailureError({
       reason: "invalid-answer",

@@ -116,14 +116,14 @@ async function readFacts(context: ActionContext, filled: Filled): Promise<readon
   const value = { call: describe(filled).value, proof: proof === undefined ? null : proofText(filled, proof) };
   const programs = [program?.argv, proof?.program?.argv];
   const sent = http ?? delivery;
-  const [place, ...others] = await Promise.all([
+  const [targetFacts, ...others] = await Promise.all([
     request === undefined ? readIdentity(context) : readVaultFacts(context, filled, request),
     ...(programs.some((argv) => argv !== undefined) ? [programFact(context, programs)] : []),
     ...(sent === undefined ? [] : [readFilesFact(context, filled, sent)]),
     ...(proof === undefined ? [] : [readProofFact(context, filled, proof)]),
   ]);
   const declared = { name: "call", ok: true, value, text: `the configuration declares ${describe(filled).text}` };
-  return [place, declared, ...others].flat();
+  return [targetFacts, declared, ...others].flat();
 }
 
 async function readIdentity(context: ActionContext): Promise<Precondition> {

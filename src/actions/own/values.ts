@@ -45,8 +45,8 @@ export function fillCall(call: Call, { cluster }: Pick<ActionContext, "cluster">
     return [name, spec.type === "node" ? cluster.node(asText(reading.value)).name : reading.value] as const;
   });
   const node = typeof input["node"] === "string" ? cluster.node(input["node"]) : undefined;
-  const place = { cluster: cluster.name, ...(node && { node: node.name, address: node.address }) };
-  return { call, values: { ...Object.fromEntries(declared), ...place } };
+  const targetValues = { cluster: cluster.name, ...(node && { node: node.name, address: node.address }) };
+  return { call, values: { ...Object.fromEntries(declared), ...targetValues } };
 }
 
 export function fillPlain({ values }: Filled, text: string): string {

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { LeasePlace } from "../../diagnosis/leases/list-leases.ts";
+import type { LeaseLocation } from "../../diagnosis/leases/list-leases.ts";
 import { FailureError, toFailure } from "../../lib/failure.ts";
 import { parseJson } from "../../lib/json.ts";
 import { parseUntrusted } from "../../lib/parse-untrusted.ts";
@@ -17,7 +17,7 @@ import { enterNamespace, NAMESPACES_HIDDEN } from "./namespaces.ts";
 export const SCOPE_POLICY = [...MOUNTS_POLICY, ...NAMESPACES_POLICY];
 
 /** The namespace and mount that a lease prefix belongs to, or why the prefix may not be revoked. */
-export type PrefixScope = { readonly place: LeasePlace } & (
+export type PrefixScope = { readonly location: LeaseLocation } & (
   | { readonly mount: string; readonly accessor: string; readonly logsOut: boolean; readonly why: undefined }
   | { readonly mount: undefined; readonly why: string }
 );
@@ -35,43 +35,44 @@ export function canonicalPrefix(prefix: string): string {
  * or that matches none. A prefix below an auth method is allowed, although revoking it logs users out.
  */
 export async function readPrefixScope(context: ActionContext, active: VaultNode, prefix: string): Promise<PrefixScope> {
-  const place = { namespace: "", prefix: canonicalPrefix(prefix) };
-  if (SURPRISING.test(prefix)) return refused(place, "it has an empty or relative part, a wildcard or a space in it");
-  return await readScopeAt(context, active, place);
+  const location = { namespace: "", prefix: canonicalPrefix(prefix) };
+  if (SURPRISING.test(prefix))
+    return refused(location, "it has an empty or relative part, a wildcard or a space in it");
+  return await readScopeAt(context, active, location);
 }
 
 /** A namespace and a mount never have the same path, so a prefix that fits no mount may begin with a namespace. */
-async function readScopeAt(context: ActionContext, active: VaultNode, place: LeasePlace): Promise<PrefixScope> {
-  const { namespace, prefix } = place;
-  if (prefix === "") return refused(place, "it is a whole namespace: name a role in it");
+async function readScopeAt(context: ActionContext, active: VaultNode, location: LeaseLocation): Promise<PrefixScope> {
+  const { namespace, prefix } = location;
+  if (prefix === "") return refused(location, "it is a whole namespace: name a role in it");
   const mounts = await readMounts(active, namespace, nodeRead(context));
   const covered = mounts
     .filter(({ path }) => canonicalPrefix(path).startsWith(prefix))
     .map(({ path }) => namespace + path);
-  if (prefix === "/" || prefix === "auth/") return refused(place, "it is everything, or every auth method");
+  if (prefix === "/" || prefix === "auth/") return refused(location, "it is everything, or every auth method");
   if (covered.length > 0)
-    return refused(place, `it covers the whole of ${covered.sort().join(", ")}: name a role below it`);
+    return refused(location, `it covers the whole of ${covered.sort().join(", ")}: name a role below it`);
   const [mount] = mounts
     .filter(({ path }) => prefix.startsWith(canonicalPrefix(path)))
     .sort((left, right) => right.path.length - left.path.length);
   if (mount !== undefined)
     return {
-      place,
+      location,
       mount: namespace + mount.path,
       accessor: mount.accessor,
       logsOut: prefix.startsWith("auth/"),
       why: undefined,
     };
-  const inner = await enterNamespace(context, active, place);
+  const inner = await enterNamespace(context, active, location);
   if (typeof inner === "object") return await readScopeAt(context, active, inner);
   return refused(
-    place,
+    location,
     `no secrets engine and no auth method is mounted there${inner === "hidden" ? `, and ${NAMESPACES_HIDDEN}` : ""}`,
   );
 }
 
-function refused(place: LeasePlace, why: string): PrefixScope {
-  return { place, mount: undefined, why };
+function refused(location: LeaseLocation, why: string): PrefixScope {
+  return { location, mount: undefined, why };
 }
 
 /** Vault's own count, over all namespaces. With telemetry off, the node returns 400. */
@@ -124,7 +125,7 @@ export type LeasesBelow = {
   readonly isNested: boolean;
 };
 
-type Bounds = LeasePlace & { readonly atMost: number; readonly samples?: number };
+type Bounds = LeaseLocation & { readonly atMost: number; readonly samples?: number };
 
 /** Counts the leases below a prefix, level by level, until it has seen `atMost` or read 20 lists. */
 export async function readLeasesBelow(
@@ -172,16 +173,16 @@ export function shortened(id: string): string {
 async function readLeaseLevel(
   context: ActionContext,
   active: VaultNode,
-  place: LeasePlace,
+  location: LeaseLocation,
 ): Promise<LeaseList | undefined> {
-  return await unlessFailed(context, async () => await listLeases(context, active, place), ["timeout"]);
+  return await unlessFailed(context, async () => await listLeases(context, active, location), ["timeout"]);
 }
 
 /** Lists one level of leases. Vault returns 404 instead of an empty list. */
 export async function listLeases(
   context: ActionContext,
   active: VaultNode,
-  { namespace, prefix }: LeasePlace,
+  { namespace, prefix }: LeaseLocation,
 ): Promise<LeaseList> {
   const stream = await ifThere(active.stream(inNamespace(namespace, leasesLookup(prefix)), nodeRead(context)));
   return stream === undefined ? { names: [], more: false } : await readLeaseList(stream.body, active.name);

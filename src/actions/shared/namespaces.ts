@@ -1,4 +1,4 @@
-import type { LeasePlace } from "../../diagnosis/leases/list-leases.ts";
+import type { LeaseLocation } from "../../diagnosis/leases/list-leases.ts";
 import { listNamespaces, namespacePath, supportsNamespaces } from "../../vault/endpoints/namespaces.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import type { ActionContext } from "../action.ts";
@@ -20,8 +20,8 @@ export async function readChildNamespaces(
 export async function enterNamespace(
   context: ActionContext,
   active: VaultNode,
-  { namespace, prefix }: LeasePlace,
-): Promise<LeasePlace | "none" | "hidden"> {
+  { namespace, prefix }: LeaseLocation,
+): Promise<LeaseLocation | "none" | "hidden"> {
   const name = prefix.slice(0, prefix.indexOf("/") + 1);
   if (name === "auth/") return "none";
   const children = await readChildNamespaces(context, active, namespace);

@@ -1,10 +1,10 @@
 import { FailureError, refusal } from "../../lib/failure.ts";
-import type { BackupPlace, BackupStorage } from "../place.ts";
+import type { DestinationClient, BackupStorage } from "../destination-client.ts";
 import { readBackup } from "../read-backup.ts";
 import { NotWhole, type ReadSnapshot } from "../read-snapshot.ts";
 import { metadataKey, readMetadata, type SnapshotMetadata } from "../snapshot-metadata.ts";
 
-export type StoredPlace = BackupPlace & { readonly storage: BackupStorage };
+export type DestinationWithStorage = DestinationClient & { readonly storage: BackupStorage };
 
 export type FetchedSnapshot = ReadSnapshot & {
   /** Undefined if there is none, or none that can be read. */
@@ -13,7 +13,7 @@ export type FetchedSnapshot = ReadSnapshot & {
 
 /** The key of the named snapshot, else of the newest file, whole or not: an older one would hide that backups fail. */
 export async function chooseSnapshot(
-  { list, storage }: StoredPlace,
+  { list, storage }: DestinationWithStorage,
   named: string | undefined,
   signal: AbortSignal,
 ): Promise<string> {

@@ -11,9 +11,9 @@ import type { Secret } from "../../lib/secret.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
 import { createTokenApi } from "../../vault/login/token-api.ts";
 import { createVaultNode } from "../../vault/node.ts";
-import type { BackupPlace } from "../place.ts";
+import type { DestinationClient } from "../destination-client.ts";
 import type { Read } from "./compare.ts";
-import type { StoredPlace } from "./fetch-snapshot.ts";
+import type { DestinationWithStorage } from "./fetch-snapshot.ts";
 import { createLocalServer } from "./local/local-server.ts";
 import { surveyMachine } from "./local/machine.ts";
 import { readSourceFacts, type SourceFacts } from "./origin.ts";
@@ -42,7 +42,7 @@ export type DrillSetup = {
   readonly settings: RestoreDrill;
   /** What logs in to the copy. */
   readonly credentials: Pick<ClusterConfig, "token" | "auth">;
-  readonly openPlace: (backup: Backup) => BackupPlace;
+  readonly openDestination: (backup: Backup) => DestinationClient;
   /** The operating system's user of this process. */
   readonly user: string;
   readonly time: { readonly clock: Clock; readonly timers: Timers };
@@ -75,14 +75,18 @@ export async function drillRestore(
       message: `cannot start a restore drill of ${config.name}: ${why}`,
     });
   const attempt = async (): Promise<DrillResult> => {
-    const { lacks, place, createServer } = await findNeeds(config, destination, { ...request, sourceFacts, signal });
-    if (lacks.length > 0 || place === undefined || createServer === undefined)
+    const { lacks, snapshots, createServer } = await findNeeds(config, destination, {
+      ...request,
+      sourceFacts,
+      signal,
+    });
+    if (lacks.length > 0 || snapshots === undefined || createServer === undefined)
       throw cannotBegin(lacks.join(". Also, "));
     const server = await createServer({ ...time, signal, progress, logger }).catch((error: unknown) => {
       throw error instanceof FailureError ? cannotBegin(error.message) : error;
     });
     const readCopy = copyReader(server, request, signal);
-    const drill = { source, sourceFacts, place, snapshot, server, readCopy, canary, unsealWithinMs };
+    const drill = { source, sourceFacts, snapshots, snapshot, server, readCopy, canary, unsealWithinMs };
     return await runDrill({ ...drill, ...time, signal, progress }, onStage);
   };
   const result = await attempt().catch((error: unknown) => {
@@ -119,11 +123,11 @@ async function findNeeds(
   config: ClusterConfig,
   destination: string,
   preflight: PreflightOptions,
-): Promise<ServerNeeds & { readonly place?: StoredPlace }> {
-  const place = findPlace(config, destination, preflight);
+): Promise<ServerNeeds & { readonly snapshots?: DestinationWithStorage }> {
+  const snapshots = findDestination(config, destination, preflight);
   const server = await findServerNeeds(config, preflight);
   const lacks = [...server.lacks, ...(await findLoginLacks(preflight))];
-  return typeof place === "string" ? { lacks: [place, ...lacks] } : { ...server, lacks, place };
+  return typeof snapshots === "string" ? { lacks: [snapshots, ...lacks] } : { ...server, lacks, snapshots };
 }
 
 async function findServerNeeds(config: ClusterConfig, preflight: PreflightOptions): Promise<ServerNeeds> {
@@ -152,14 +156,14 @@ async function addressesOf(host: string): Promise<readonly string[]> {
 }
 
 /** A string says why there is none. */
-function findPlace({ name, backups }: ClusterConfig, destination: string, { openPlace }: DrillSetup) {
+function findDestination({ name, backups }: ClusterConfig, destination: string, { openDestination }: DrillSetup) {
   const backup = backups.find((each) => each.name === destination);
   const names = backups.map((each) => each.name);
   if (backup === undefined)
     return `${name} has no backup destination "${destination}"${suggestion(destination, names)}`;
   if (backup.opaque === true)
     return `the backups in ${destination} are opaque; drill a destination that holds plain snapshots`;
-  const { storage, ...place } = openPlace(backup);
+  const { storage, ...place } = openDestination(backup);
   if (storage === undefined) return `${destination} only reports backups; drill the destination that holds their files`;
   return { ...place, storage };
 }

@@ -19,7 +19,7 @@ const BEGINNINGS: Readonly<Record<StageName, string>> = {
 
 /** A failed drill is a result. An abort throws the signal's reason, and the server is destroyed even then. */
 export async function runDrill(drill: Drill, onStage?: (stage: DrillStage) => void): Promise<DrillResult> {
-  const { source, place, server, clock, signal, progress } = drill;
+  const { source, snapshots, server, clock, signal, progress } = drill;
   const startedAt = clock.now();
   const findings: Findings = { snapshot: "", waitedMs: 0, comparisons: [], caveats: [] };
   const stages: DrillStage[] = [];
@@ -60,7 +60,7 @@ export async function runDrill(drill: Drill, onStage?: (stage: DrillStage) => vo
       : `The drill failed at the stage "${failed.name}": ${failed.text}.`;
   return {
     cluster: source.name,
-    destination: place.name,
+    destination: snapshots.name,
     passed: failed === undefined,
     summary: safe(summary),
     snapshot,

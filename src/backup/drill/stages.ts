@@ -14,7 +14,7 @@ import {
   whyUnreadable,
   type Read,
 } from "./compare.ts";
-import { chooseSnapshot, fetchSnapshot, type FetchedSnapshot, type StoredPlace } from "./fetch-snapshot.ts";
+import { chooseSnapshot, fetchSnapshot, type FetchedSnapshot, type DestinationWithStorage } from "./fetch-snapshot.ts";
 import { isOlder, newestOf, requireFitting, requireNotOlder, requireOwnCluster, type SourceFacts } from "./origin.ts";
 import {
   awaitShares,
@@ -33,7 +33,7 @@ import { nameOf, type ScratchServer } from "./scratch-server.ts";
 export type Drill = {
   readonly source: VaultCluster;
   readonly sourceFacts: SourceFacts;
-  readonly place: StoredPlace;
+  readonly snapshots: DestinationWithStorage;
   /** Default: the newest. */
   readonly snapshot: string | undefined;
   readonly server: ScratchServer;
@@ -77,10 +77,10 @@ export async function runStages(drill: Drill, findings: Findings, stage: Stage):
     await stage("canary", async () => ({ text: await readCanary(readCopy, canary, clock.now()) }));
 }
 
-async function fetch({ place, snapshot: named, server, signal }: Drill, findings: Findings) {
-  const key = await chooseSnapshot(place, named, signal);
+async function fetch({ snapshots, snapshot: named, server, signal }: Drill, findings: Findings) {
+  const key = await chooseSnapshot(snapshots, named, signal);
   findings.snapshot = key;
-  const snapshot = await fetchSnapshot(place.storage, key, { signal, keep: server.keep });
+  const snapshot = await fetchSnapshot(snapshots.storage, key, { signal, keep: server.keep });
   const written = snapshot.writtenAt === undefined ? "" : `, written at ${formatIsoTime(snapshot.writtenAt)}`;
   return {
     snapshot,

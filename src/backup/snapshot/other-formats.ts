@@ -9,7 +9,7 @@ const REPACKED = "use the file as the server sent it";
 const DECRYPT = "decrypt it first";
 const SEE_ERROR = "read the file for the error, and make the job fail on one, as curl --fail does";
 
-/** What people find in place of a snapshot: how it starts (as Latin-1), what it is, and what to do. */
+/** Formats that people find instead of a snapshot: how each starts (as Latin-1), what it is, and what to do. */
 /* oxlint-disable no-control-regex -- magic numbers */
 const FORMATS: readonly (readonly [start: RegExp, what: string, advice: string])[] = [
   [/^\x1F\x8B/u, "another gzip", "unpack it once"],

@@ -2,7 +2,7 @@ import type { Keep } from "../../config/sections/backup/take.ts";
 import type { Clock, Timestamp } from "../../lib/clock.ts";
 import { toFailure } from "../../lib/failure.ts";
 import type { LogFacts, Logger } from "../../lib/logger.ts";
-import type { BackupStorage } from "../place.ts";
+import type { BackupStorage } from "../destination-client.ts";
 import type { Verifier } from "../verifier.ts";
 import type { Series } from "./names.ts";
 import type { Pace } from "./stall-guard.ts";

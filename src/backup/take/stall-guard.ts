@@ -5,7 +5,7 @@ import { FailureError } from "../../lib/failure.ts";
 /** What guarded work gets: the signal to pass on, and the way to say that it moves. */
 export type Pace = {
   readonly signal: AbortSignal;
-  /** Starts the limit afresh. `party` is named in the error: a node or a place. A long call may ask for more time. */
+  /** Restarts the timeout. `party` is named in the error: a node or a destination. A long call may request more time. */
   readonly waitFor: (party: string, atLeastMs?: number) => void;
 };
 

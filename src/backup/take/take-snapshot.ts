@@ -1,5 +1,5 @@
 import type { Clock } from "../../lib/clock.ts";
-import type { BackupStorage } from "../place.ts";
+import type { BackupStorage } from "../destination-client.ts";
 import { metadataOf, type SnapshotMetadata, type SnapshotOrigin } from "../snapshot-metadata.ts";
 import { createStoredSnapshots } from "../stored-snapshots.ts";
 import type { Pace } from "./stall-guard.ts";

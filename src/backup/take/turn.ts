@@ -27,8 +27,9 @@ const MOST_DESCRIBED = 2;
 const MOST_CORRUPT = 3;
 
 /**
- * Sees to it that the current period has its snapshot, with metadata and pointer. What is left to do follows from the
- * place alone, so a turn may be repeated at any time, and completes one that was killed. Throws `FailureError`.
+ * Ensures that the current period has its snapshot, with metadata and pointer. What is left to do follows from the
+ * destination alone, so an iteration may be repeated at any time, and completes one that was killed. Throws
+ * `FailureError`.
  */
 export async function takeTurn(job: Job, options: TurnOptions): Promise<void> {
   const begun = await beginTurn(job, options);

@@ -1,6 +1,6 @@
 import type { PollCluster } from "../../actions/services.ts";
 import { openVerifier, peekLastDrills } from "../../app/backup-proofs.ts";
-import { openPlace } from "../../app/backups.ts";
+import { openDestinationClient } from "../../app/backups.ts";
 import type { LastDrill } from "../../backup/last-drill.ts";
 import type { VerifiedListing } from "../../backup/verified-listing.ts";
 import { verifyUntil } from "../../backup/verifier.ts";
@@ -279,9 +279,9 @@ export async function examineBackups(
 ): Promise<readonly BackupExam[]> {
   const signal = AbortSignal.timeout(BACKUPS_MS);
   const list = async (config: Backup): Promise<VerifiedListing> => {
-    const place = openPlace(config, { env, cluster: () => cluster });
-    const listing = await untilAborted(place.list(signal), signal, `cannot list backups at ${config.name}`);
-    const verifier = openVerifier(cluster.name, config, place);
+    const client = openDestinationClient(config, { env, cluster: () => cluster });
+    const listing = await untilAborted(client.list(signal), signal, `cannot list backups at ${config.name}`);
+    const verifier = openVerifier(cluster.name, config, client);
     if (verifier === undefined) return listing;
     await verifyUntil(verifier, listing, signal);
     verifier.stop();

@@ -85,12 +85,12 @@ function discoveryOf(
 
 function tlsOf(plan: Plan): NonNullable<WrittenCluster["tls"]> {
   const { tls } = plan.found;
-  const place = (key: "caFile" | "certFile" | "keyFile"): string | undefined =>
+  const pathOf = (key: "caFile" | "certFile" | "keyFile"): string | undefined =>
     plan.helm === undefined || tls[key] === undefined ? tls[key] : secret(plan, SECRETS[key]).file;
   return {
-    caFile: place("caFile"),
-    certFile: place("certFile"),
-    keyFile: place("keyFile"),
+    caFile: pathOf("caFile"),
+    certFile: pathOf("certFile"),
+    keyFile: pathOf("keyFile"),
     serverName: tls.serverName,
   };
 }

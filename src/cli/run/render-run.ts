@@ -6,7 +6,7 @@ import { isInside } from "../../runs/engine/blocks.ts";
 import { viewPrinted } from "../../runs/engine/printed.ts";
 import type { Evidence, FinishedRun, Gate, GateRecord, Note, OpenRun, StepRecord } from "../../runs/engine/run.ts";
 import { noteKind } from "../../runs/engine/stored-annotations.ts";
-import { stepDepth, stepPlace, viewGate, viewRun, type GateView } from "../../runs/engine/view.ts";
+import { stepDepth, stepPosition, viewGate, viewRun, type GateView } from "../../runs/engine/view.ts";
 import { allVotes } from "../../runs/engine/vote-expiry.ts";
 import type { Blocker } from "../../runs/screen/blocker.ts";
 import { phasesOf } from "../../runs/screen/phases.ts";
@@ -192,7 +192,7 @@ function renderStep(
       ? ` (${formatDuration(step.endedAt - step.startedAt)})`
       : "";
   const indent = "  ".repeat(details ? stepDepth(step.id) : 0);
-  const place = details ? stepPlace(step.id) : undefined;
+  const position = details ? stepPosition(step.id) : undefined;
   const printed = step.printed === undefined || step.status === "running" ? undefined : viewPrinted(step.printed);
   const text = [...printedLines(printed, `      ${indent}`), ...render(step.text ?? "", step.id, `      ${indent}`)];
   const title = renderLine(formatLine(step.title), styled);
@@ -200,7 +200,7 @@ function renderStep(
     key: stepKey(step),
     lines: [
       [
-        `  ${indent}${MARKS[toneOf(run, step)]} ${title}${place === undefined ? "" : ` [${place}]`}${took}`,
+        `  ${indent}${MARKS[toneOf(run, step)]} ${title}${position === undefined ? "" : ` [${position}]`}${took}`,
         ...text,
       ].join("\n"),
     ],

@@ -8,7 +8,7 @@ import { stepOf } from "../../runs/engine/blocks.ts";
 import { stoppingStep, stopText } from "../../runs/engine/dry-run.ts";
 import type { RunEvent } from "../../runs/engine/events.ts";
 import type { FinishedRun, OpenRun, Plan } from "../../runs/engine/run.ts";
-import { stepPlace } from "../../runs/engine/view.ts";
+import { stepPosition } from "../../runs/engine/view.ts";
 import { digest } from "../../runs/export/format-1/record.ts";
 import { reportRun } from "../../runs/export/report.ts";
 import { allClusterNames } from "../choose-cluster.ts";
@@ -175,11 +175,11 @@ function callLines(
   { step, call, danger, gate, preconditions, cost, proof }: PlannedCall,
   index: number,
 ): readonly string[] {
-  const place = stepPlace(step);
+  const position = stepPosition(step);
   const from = gate.groups.length === 0 ? "" : ` of ${gate.groups.join(" or ")}`;
   const people = gate.approvals === 1 ? `1 person${from} must approve` : `${gate.approvals} people${from} must approve`;
   return [
-    `  ${index + 1}. ${step}${place === undefined ? "" : ` [${place}]`}`,
+    `  ${index + 1}. ${step}${position === undefined ? "" : ` [${position}]`}`,
     `     call:  ${call}`,
     `     gate:  ${danger}: ${people}${gate.typesName ? ", each typing the cluster's name" : ""}`,
     ...preconditions.map(({ ok, text }) => `     now:   ${ok ? "✔" : "✘"} ${text}`),

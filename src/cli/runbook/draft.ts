@@ -65,7 +65,7 @@ function scalar(text: string): string {
   return stringify(text, { lineWidth: 0, blockQuote: false }).trimEnd();
 }
 
-/** Any text for a place where `${` would begin an expression. */
+/** Escapes text for a field in which `${` would begin an expression. */
 function literal(text: string): string {
   return scalar(text.replaceAll("${", () => "$${"));
 }

@@ -78,8 +78,8 @@ async function runExtraChecks(config: Config): Promise<readonly ConfigProblem[]>
 async function checkGates(config: Config): Promise<readonly ConfigProblem[]> {
   if (config.access.people.length === 0) return [];
   const { runbooks } = await loadRunbooks({ config });
-  const place = { path: ["access", "people"], rule: "too-few-approvers", severity: "warning" } as const;
-  return impassableGates(config, runbooks.values()).map((message) => ({ ...place, message }));
+  const base = { path: ["access", "people"], rule: "too-few-approvers", severity: "warning" } as const;
+  return impassableGates(config, runbooks.values()).map((message) => ({ ...base, message }));
 }
 
 async function checkSchedules(config: Config): Promise<readonly ConfigProblem[]> {

@@ -9,7 +9,7 @@ import {
 import { registryFor } from "../../actions/registry.ts";
 import type { Settings } from "../../app/load-settings.ts";
 import { exporterPolicy } from "../../app/read-access.ts";
-import { policyOfPlaces } from "../../app/reporting-places.ts";
+import { policyOfDestinations } from "../../app/reporting-destinations.ts";
 import { INVESTIGATION_POLICY } from "../../audit-log/living-tokens.ts";
 import type { Config } from "../../config/schema.ts";
 import { Operator, type ClusterConfig } from "../../config/sections/cluster.ts";
@@ -165,8 +165,8 @@ export function policySources({ runbooks, config }: Pick<Settings, "runbooks" | 
   const { checks, actions } = registryFor(config.calls);
   return {
     runbooks: withIncluded(runbooks),
-    // What this check reads from Vault depends on the places that are configured.
-    checks: new Map(checks).set(backupAge.name, { ...backupAge, policy: policyOfPlaces(config.clusters) }),
+    // What this check reads from Vault depends on the backup destinations that are configured.
+    checks: new Map(checks).set(backupAge.name, { ...backupAge, policy: policyOfDestinations(config.clusters) }),
     actions,
   };
 }

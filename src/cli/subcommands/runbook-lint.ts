@@ -26,9 +26,9 @@ export async function runbookLint(
   calls: readonly Call[] = [],
 ): Promise<number> {
   const declarations = registryFor(calls);
-  const places = await placesOf(paths.length === 0 ? [builtinRunbooks] : paths);
-  const includable = places.map(({ directory }) => directory);
-  const loaded = await Promise.all(places.map(async (place) => await load(place, includable, declarations)));
+  const targets = await groupByDirectory(paths.length === 0 ? [builtinRunbooks] : paths);
+  const includable = targets.map(({ directory }) => directory);
+  const loaded = await Promise.all(targets.map(async (target) => await load(target, includable, declarations)));
   const findings = loaded.flatMap((catalog) => catalog.findings);
   const good = loaded.reduce((sum, catalog) => sum + catalog.runbooks.size, 0);
   const entries = loaded.flatMap(({ runbooks }) => [...runbooks.values()]);
@@ -62,11 +62,11 @@ async function replacements(loaded: readonly Pick<LoadedCatalog, "runbooks">[]):
 }
 
 /** A whole directory, or only some of its files. */
-type Place = { readonly directory: string; readonly only: readonly string[] | undefined };
+type LintTarget = { readonly directory: string; readonly only: readonly string[] | undefined };
 
 /** Groups files by directory, so that the runbooks they include are read only once. */
-async function placesOf(paths: readonly string[]): Promise<readonly Place[]> {
-  const places: Place[] = [];
+async function groupByDirectory(paths: readonly string[]): Promise<readonly LintTarget[]> {
+  const targets: LintTarget[] = [];
   const files = new Map<string, string[]>();
   for (const path of paths) {
     const isDirectory = await stat(path).then(
@@ -74,14 +74,14 @@ async function placesOf(paths: readonly string[]): Promise<readonly Place[]> {
       () => false,
     );
     const directory = dirname(path);
-    if (isDirectory) places.push({ directory: path, only: undefined });
+    if (isDirectory) targets.push({ directory: path, only: undefined });
     else files.set(directory, [...(files.get(directory) ?? []), basename(path)]);
   }
-  return [...places, ...[...files].map(([directory, only]) => ({ directory, only }))];
+  return [...targets, ...[...files].map(([directory, only]) => ({ directory, only }))];
 }
 
 async function load(
-  { directory, only }: Place,
+  { directory, only }: LintTarget,
   includable: readonly string[],
   declarations: Registry,
 ): Promise<Pick<LoadedCatalog, "runbooks" | "findings">> {

@@ -3,7 +3,7 @@ import { openLastGood } from "../../app/last-good.ts";
 import type { ConfigSettings } from "../../app/load-settings.ts";
 import { systemClock } from "../../app/system.ts";
 import type { GoodSnapshot, LastGood, LastGoodSearch } from "../../backup/last-good.ts";
-import { createDirectoryStorage } from "../../backup/places/directory-storage.ts";
+import { createDirectoryStorage } from "../../backup/destinations/directory-storage.ts";
 import { unpack } from "../../backup/snapshot/unpack.ts";
 import { writeVerified } from "../../backup/stored-snapshots.ts";
 import { formatBytes } from "../../lib/bytes.ts";

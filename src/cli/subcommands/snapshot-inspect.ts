@@ -39,11 +39,11 @@ export async function snapshotInspect(cli: Cli, given: string | undefined, flags
   }
 }
 
-// The configuration, the places and the HTTP client are loaded only if they are needed, and a file needs none of them.
+// The configuration, the destinations and the HTTP client are loaded only if they are needed, and a file needs none of them.
 async function openSource(cli: Cli, given: string | undefined, flags: InspectFlags): Promise<SnapshotSource> {
   const { from, cluster, config = defaultConfigFile(cli.env) } = flags;
   if (from !== undefined) {
-    const { openDestination } = await import("../snapshot/place-source.ts");
+    const { openDestination } = await import("../snapshot/destination-source.ts");
     return await openDestination(cli, await loadClusters(cli, config, cluster), {
       destination: from,
       cluster,
@@ -58,7 +58,7 @@ async function openSource(cli: Cli, given: string | undefined, flags: InspectFla
   const scheme = /^([a-z][a-z0-9]*):\/\//iu.exec(url)?.[1]?.toLowerCase();
   if (scheme === undefined) return await openFile(given);
   if (!["s3", "gs", "azure"].includes(scheme)) return await openHttp(cli, url);
-  const { openBucketUrl } = await import("../snapshot/place-source.ts");
+  const { openBucketUrl } = await import("../snapshot/destination-source.ts");
   const isConfigured = config !== DEFAULT_CONFIG_FILE || flags.config !== undefined || existsSync(config);
   return openBucketUrl(cli, isConfigured ? await loadClusters(cli, config) : [], url);
 }
@@ -77,7 +77,7 @@ async function openHttp({ env, signal }: Cli, written: string): Promise<Snapshot
   return { name: withoutQuery(url), ...(await download(url, { proxies: env, timers: systemTimers, signal })) };
 }
 
-/** The cluster may be gone, and its token with it: only the place's own secrets are read, when they are used. */
+/** The cluster may be gone, and its token with it: only the destination's own secrets are read, when they are used. */
 async function loadClusters({ io, env }: Cli, file: string, named?: string): Promise<readonly ClusterConfig[]> {
   let settings: ConfigSettings | undefined;
   await withSettings({ io, env, needsSecrets: false }, file, async (loaded) => {

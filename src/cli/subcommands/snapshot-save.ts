@@ -1,10 +1,10 @@
 import path from "node:path";
-import { openPlace } from "../../app/backups.ts";
+import { openDestinationClient } from "../../app/backups.ts";
 import type { ConfigSettings } from "../../app/load-settings.ts";
 import { createSnapshotSource } from "../../app/snapshot-source.ts";
 import { systemClock, systemTimers } from "../../app/system.ts";
-import type { BackupStorage } from "../../backup/place.ts";
-import { createDirectoryPlace } from "../../backup/places/directory.ts";
+import type { BackupStorage } from "../../backup/destination-client.ts";
+import { createDirectoryDestination } from "../../backup/destinations/directory.ts";
 import { writeMetadata } from "../../backup/snapshot-metadata.ts";
 import { manualName } from "../../backup/take/names.ts";
 import { createStallGuard, STALL_MS } from "../../backup/take/stall-guard.ts";
@@ -70,10 +70,14 @@ function chooseTarget({ name: cluster, backups }: ClusterConfig, { file, to }: S
     if (to !== undefined) return "give a file or --to, not both";
     if (file === "-" || file === "" || file.endsWith(path.sep)) return `"${file}" is not the name of a file`;
     const { dir: directory, base, ext: suffix } = path.parse(path.resolve(file));
-    return { storage: createDirectoryPlace({ name: file, directory, suffix }).storage, nameAt: () => base, login };
+    return {
+      storage: createDirectoryDestination({ name: file, directory, suffix }).storage,
+      nameAt: () => base,
+      login,
+    };
   }
   const storing = backups.flatMap((backup) => {
-    const { storage } = openPlace(backup, { env });
+    const { storage } = openDestinationClient(backup, { env });
     return storage === undefined ? [] : [{ ...backup, storage }];
   });
   const chosen = storing.find(({ name }) => to === undefined || name === to);

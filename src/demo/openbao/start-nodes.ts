@@ -43,7 +43,7 @@ type StartedNodes = {
   readonly enableRetryJoin: () => Promise<void>;
 };
 
-type Place = {
+type NodeLayout = {
   readonly name: string;
   readonly directory: string;
   readonly port: number;
@@ -63,34 +63,37 @@ const ATTEMPTS = 3;
 export async function startNodes(plan: NodesPlan): Promise<StartedNodes> {
   const { binary, api, keys } = plan;
   for (let attempt = 1; ; attempt++) {
-    const places = await choosePlaces(plan);
-    await writeConfigs(plan, places);
+    const layouts = await chooseLayouts(plan);
+    await writeConfigs(plan, layouts);
     const running = new Map<string, OpenBaoNode>();
-    const network = plan.links ? await openNetwork(places, running) : undefined;
+    const network = plan.links ? await openNetwork(layouts, running) : undefined;
     const closeLinks = async (): Promise<void> => await network?.close();
-    const nodes = places.map((place) =>
-      createServerNode({ ...place, binary, api, keys, link: network?.links.get(place.name) }),
+    const nodes = layouts.map((layout) =>
+      createServerNode({ ...layout, binary, api, keys, link: network?.links.get(layout.name) }),
     );
     for (const node of nodes) running.set(node.name, node);
     const starts = await Promise.allSettled(nodes.map((node) => node.start()));
     const failed = starts.find((start) => start.status === "rejected");
     if (failed === undefined)
-      return { nodes, closeLinks, enableRetryJoin: () => writeConfigs({ ...plan, retryJoin: true }, places) };
+      return { nodes, closeLinks, enableRetryJoin: () => writeConfigs({ ...plan, retryJoin: true }, layouts) };
     await Promise.all(nodes.map((node) => node.kill()));
     await closeLinks();
-    if (attempt === ATTEMPTS || !(await someAreTaken(places))) throw failed.reason;
+    if (attempt === ATTEMPTS || !(await someAreTaken(layouts))) throw failed.reason;
   }
 }
 
-async function openNetwork(places: readonly Place[], running: ReadonlyMap<string, OpenBaoNode>): Promise<RaftNetwork> {
+async function openNetwork(
+  layouts: readonly NodeLayout[],
+  running: ReadonlyMap<string, OpenBaoNode>,
+): Promise<RaftNetwork> {
   return await startRaftNetwork(
-    places.map(({ name, reachedAt, clusterPort }) => {
+    layouts.map(({ name, reachedAt, clusterPort }) => {
       return { name, port: reachedAt, target: clusterPort, pid: () => running.get(name)?.pid };
     }),
   );
 }
 
-async function choosePlaces(plan: NodesPlan): Promise<readonly Place[]> {
+async function chooseLayouts(plan: NodesPlan): Promise<readonly NodeLayout[]> {
   const { names, directory, authority, findPorts, links, podNetwork } = plan;
   const perNode = links ? 3 : 2;
   const ports = await findPorts(names.length * perNode);
@@ -114,16 +117,16 @@ async function choosePlaces(plan: NodesPlan): Promise<readonly Place[]> {
   );
 }
 
-async function writeConfigs(plan: NodesPlan, places: readonly Place[]): Promise<void> {
+async function writeConfigs(plan: NodesPlan, layouts: readonly NodeLayout[]): Promise<void> {
   const { clusterName, sealStanza, product, audit, authority, openMetrics, multiplier, extraConfig } = plan;
-  for (const place of places) {
-    const { name, directory, port, clusterPort, reachedAt, certificate } = place;
+  for (const layout of layouts) {
+    const { name, directory, port, clusterPort, reachedAt, certificate } = layout;
     await mkdir(dataDirectory(directory), { recursive: true });
     const tls =
       authority === undefined || certificate === undefined ? undefined : { caFile: authority.caFile, ...certificate };
     const isNonVoter = plan.nonVoters?.includes(name) === true;
     const peers =
-      plan.retryJoin || isNonVoter ? places.filter((other) => other !== place).map((other) => other.address) : [];
+      plan.retryJoin || isNonVoter ? layouts.filter((other) => other !== layout).map((other) => other.address) : [];
     const shared = { clusterName, sealStanza, product, audit, openMetrics, multiplier, extraConfig };
     const config = {
       ...shared,
@@ -135,7 +138,7 @@ async function writeConfigs(plan: NodesPlan, places: readonly Place[]): Promise<
       port,
       clusterPort,
       reachedAt,
-      pod: place.pod,
+      pod: layout.pod,
       tls,
       peers,
       isNonVoter,
@@ -145,8 +148,8 @@ async function writeConfigs(plan: NodesPlan, places: readonly Place[]): Promise<
   }
 }
 
-async function someAreTaken(places: readonly Place[]): Promise<boolean> {
-  const ours = new Set(places.flatMap(({ port, clusterPort, reachedAt }) => [port, clusterPort, reachedAt]));
+async function someAreTaken(layouts: readonly NodeLayout[]): Promise<boolean> {
+  const ours = new Set(layouts.flatMap(({ port, clusterPort, reachedAt }) => [port, clusterPort, reachedAt]));
   const free = await Promise.all([...ours].map(isFreePort));
   return free.includes(false);
 }

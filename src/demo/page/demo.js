@@ -13,9 +13,9 @@ function element(tag, properties, ...children) {
 }
 
 /** Leaves a part alone while it is the same, so that a button is not replaced under the pointer. */
-function fill(place, ...children) {
+function fill(container, ...children) {
   const fresh = element("div", {}, ...children);
-  if (fresh.innerHTML !== place.innerHTML) place.replaceChildren(...fresh.childNodes);
+  if (fresh.innerHTML !== container.innerHTML) container.replaceChildren(...fresh.childNodes);
 }
 
 /** The chat keeps its person in its address, and has a list of people of its own. */

@@ -50,7 +50,7 @@ const END = "That was the tour. Press Draft the post-mortem at the end of the th
 
 let reached = 0;
 
-/** What to do next, and which button does it. After a reload it finds its place again by the runs. */
+/** The next instruction and its button. After a reload, the position in the tour is recovered from the runs. */
 export function guide(state) {
   reached = Math.max(reached, STEPS.findLastIndex(({ isOver }, index) => index <= reached + 1 && isOver(state)) + 1);
   const step = STEPS[reached];

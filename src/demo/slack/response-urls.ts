@@ -64,10 +64,10 @@ function say(
   body: Part,
   content: Pick<StandInMessage, "text" | "blocks">,
 ): void {
-  const place = { channel: origin.channel, threadTs: textAt(body, "thread_ts"), ts: workspace.nextTs() };
+  const location = { channel: origin.channel, threadTs: textAt(body, "thread_ts"), ts: workspace.nextTs() };
   if (body["response_type"] === "in_channel")
-    workspace.messages.push({ ...place, ...content, metadata: undefined, edits: 0, broadcast: false });
-  else workspace.ephemerals.push({ ...place, ...content, userId: origin.userId });
+    workspace.messages.push({ ...location, ...content, metadata: undefined, edits: 0, broadcast: false });
+  else workspace.ephemerals.push({ ...location, ...content, userId: origin.userId });
 }
 
 function deleteOriginal(

@@ -5,7 +5,7 @@ import { FailureError } from "../../lib/failure.ts";
 import { defineFact } from "../fact.ts";
 
 /** A backup destination as it was last listed. */
-export type BackupPlace = {
+export type ListedDestination = {
   readonly destination: string;
   /** How often a backup should be made. */
   readonly intervalMs: number;
@@ -21,7 +21,7 @@ export type BackupPlace = {
         readonly broken: readonly BrokenBackup[];
         /** A summary of the entries that the listing skipped. */
         readonly ignored?: string;
-        /** From a place that only reports; `newestAt` is then its last success. */
+        /** From a destination that only reports; `newestAt` is then its last success. */
         readonly report?: BackupReport;
       };
 };
@@ -29,17 +29,17 @@ export type BackupPlace = {
 /** A process that does not list backups uses the server's listing up to this age. */
 const MAX_LISTING_AGE_MS = 3_600_000;
 
-export const backups = defineFact<readonly BackupPlace[]>({
+export const backups = defineFact<readonly ListedDestination[]>({
   policy: [],
   ages: true,
   read: async ({ cluster, observation, backups: watches }, before) => {
-    const places = watches?.().map(placeOf);
-    const isListed = places?.length === 0 || places?.some(({ found }) => found !== undefined) === true;
-    if (places !== undefined && isListed) return places;
+    const destinations = watches?.().map(toListedDestination);
+    const isListed = destinations?.length === 0 || destinations?.some(({ found }) => found !== undefined) === true;
+    if (destinations !== undefined && isListed) return destinations;
     if (before !== undefined && Math.abs(observation.at - before.at) < MAX_LISTING_AGE_MS)
       return await Promise.resolve(before.value);
     const why =
-      places === undefined
+      destinations === undefined
         ? "this command does not list them, and has no recent listing from the server; `sealwatch doctor` lists them"
         : "they were not listed yet; wait";
     throw new FailureError({
@@ -50,14 +50,14 @@ export const backups = defineFact<readonly BackupPlace[]>({
   },
 });
 
-export function placeOf({ destination, intervalMs, state }: BackupWatch): BackupPlace {
+export function toListedDestination({ destination, intervalMs, state }: BackupWatch): ListedDestination {
   const { listing, failure } = state();
   if (failure !== undefined) return { destination, intervalMs, found: { why: failure.message } };
   return { destination, intervalMs, found: listing === undefined ? undefined : foundIn(listing) };
 }
 
 /** The part of a listing that the problems need. */
-export function foundIn({ newest, brokenSince = [], ignored, report }: BackupListing): BackupPlace["found"] {
+export function foundIn({ newest, brokenSince = [], ignored, report }: BackupListing): ListedDestination["found"] {
   if (report !== undefined)
     return { newestAt: typeof report.lastSuccess === "number" ? report.lastSuccess : undefined, broken: [], report };
   return {

@@ -1,7 +1,7 @@
 import type { LastDrill } from "../../backup/last-drill.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { shortList } from "../../lib/short-list.ts";
-import type { BackupPlace } from "../facts/backups.ts";
+import type { ListedDestination } from "../facts/backups.ts";
 import type { NodeReading } from "./read-nodes.ts";
 import type { ClusterReading } from "./read.ts";
 
@@ -13,7 +13,7 @@ export type Step = { readonly text: string; readonly command?: string; readonly 
 
 export type Assessment = { readonly state: PointState; readonly seen: string; readonly mend: readonly Step[] };
 
-export type Destination = BackupPlace & {
+export type Destination = ListedDestination & {
   /** A `report` comes from the maker of the backups, and shows no file. */
   readonly kind: "bucket" | "directory" | "report";
   readonly lastDrill: LastDrill;

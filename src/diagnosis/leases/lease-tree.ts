@@ -1,7 +1,7 @@
-import type { LeaseList, LeasePlace } from "./list-leases.ts";
+import type { LeaseList, LeaseLocation } from "./list-leases.ts";
 
 /** A mount or a prefix below it, with what a search has seen of it so far. */
-export type LeaseLevel = LeasePlace & {
+export type LeaseLevel = LeaseLocation & {
   /** Undefined for a mount. */
   readonly parent: LeaseLevel | undefined;
   readonly depth: number;
@@ -16,7 +16,7 @@ export type LeaseLevel = LeasePlace & {
   hasTimedOut: boolean;
 };
 
-export function createLevel({ namespace, prefix }: LeasePlace, parent?: LeaseLevel): LeaseLevel {
+export function createLevel({ namespace, prefix }: LeaseLocation, parent?: LeaseLevel): LeaseLevel {
   const [depth, leases] = parent === undefined ? [1, 0] : [parent.depth + 1, 1];
   return {
     namespace,
@@ -49,7 +49,7 @@ export function mountOf(level: LeaseLevel): LeaseLevel {
 }
 
 /** As people write it: `team/auth/approle/login/`. */
-export function pathOf({ namespace, prefix }: LeasePlace): string {
+export function pathOf({ namespace, prefix }: LeaseLocation): string {
   return namespace + prefix;
 }
 

@@ -15,7 +15,7 @@ export type LeaseList = {
 };
 
 /** A prefix of leases within a namespace; `namespace` is empty for the cluster's own. */
-export type LeasePlace = { readonly namespace: string; readonly prefix: string };
+export type LeaseLocation = { readonly namespace: string; readonly prefix: string };
 
 export const LIST_LEASES_POLICY = withChildNamespaces([
   { path: "sys/leases/lookup/*", capabilities: ["list", "sudo"] },
@@ -24,7 +24,7 @@ export const LIST_LEASES_POLICY = withChildNamespaces([
 /** Lists one level of a node's leases. Vault returns 404 instead of an empty list. */
 export async function listLeases(
   node: VaultNode,
-  { namespace, prefix }: LeasePlace,
+  { namespace, prefix }: LeaseLocation,
   { maxPrefixes, ...call }: CallOptions & { readonly maxPrefixes: number },
 ): Promise<LeaseList> {
   const endpoint = inNamespace(namespace, leasesLookup(prefix));

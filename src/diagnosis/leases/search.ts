@@ -6,7 +6,7 @@ import { MOUNTS_POLICY, readMounts, type Mount } from "../../vault/endpoints/mou
 import { listNamespaces, NAMESPACES_POLICY, supportsNamespaces } from "../../vault/endpoints/namespaces.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { addList, createLevel, mountOf, pathOf, type LeaseLevel } from "./lease-tree.ts";
-import { LIST_LEASES_POLICY, listLeases, type LeasePlace } from "./list-leases.ts";
+import { LIST_LEASES_POLICY, listLeases, type LeaseLocation } from "./list-leases.ts";
 
 export const LEASE_SEARCH_POLICY: readonly PolicyRule[] = [
   ...MOUNTS_POLICY,
@@ -160,18 +160,18 @@ class Search<Stop extends string> {
   }
 
   /** Lists a level above these mounts: those that it does not name have no lease. If it fails, each is listed. */
-  async #sift(place: LeasePlace, entries: readonly Entry[]): Promise<undefined> {
+  async #sift(location: LeaseLocation, entries: readonly Entry[]): Promise<undefined> {
     const { node, call, clock } = this.#options;
-    const list = await listLeases(node, place, { ...call, maxPrefixes: Infinity }).catch(() => undefined);
+    const list = await listLeases(node, location, { ...call, maxPrefixes: Infinity }).catch(() => undefined);
     const names = list && new Set(list.prefixes);
     const {
       empty = [],
       methods = [],
       rest = [],
     } = Object.groupBy(entries, ({ path }) => {
-      const name = path.slice(place.prefix.length, path.indexOf("/", place.prefix.length) + 1);
+      const name = path.slice(location.prefix.length, path.indexOf("/", location.prefix.length) + 1);
       if (names?.has(name) === false) return "empty";
-      return place.prefix + name === "auth/" ? "methods" : "rest";
+      return location.prefix + name === "auth/" ? "methods" : "rest";
     });
     for (const { level } of empty) {
       addList(level, { leases: 0, prefixes: [], prefixCount: 0 });
@@ -179,7 +179,7 @@ class Search<Stop extends string> {
     }
     this.#queueMounts(rest);
     if (methods.length <= MANY_MOUNTS) this.#queueMounts(methods);
-    else this.#tasks.likely.push(async () => await this.#sift({ ...place, prefix: "auth/" }, methods));
+    else this.#tasks.likely.push(async () => await this.#sift({ ...location, prefix: "auth/" }, methods));
   }
 
   #queueMounts(entries: readonly Entry[]): void {

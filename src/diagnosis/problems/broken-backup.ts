@@ -1,7 +1,7 @@
 import { mayBeUnfinished } from "../../lib/backups.ts";
 import { formatMinute } from "../../lib/iso-time.ts";
 import { describeFlaw } from "../describe-backup.ts";
-import type { BackupPlace } from "../facts/backups.ts";
+import type { ListedDestination } from "../facts/backups.ts";
 import { defineProblem } from "../problem.ts";
 
 /** A server can return 200 and send half a snapshot or none, and many backup jobs save whatever they get. */
@@ -16,13 +16,13 @@ export const brokenBackup = defineProblem({
   settlesMs: 0,
   needs: ["backups"],
   find: ({ backups, at }) => {
-    const details = backups.flatMap((place) => whyBroken(place, at) ?? []);
+    const details = backups.flatMap((destination) => whyBroken(destination, at) ?? []);
     return details.length === 0 ? [] : [{ detail: details.join("; ") }];
   },
 });
 
 /** What is wrong with the newest files of a destination; undefined if nothing is. */
-export function whyBroken({ destination, found }: BackupPlace, at: number): string | undefined {
+export function whyBroken({ destination, found }: ListedDestination, at: number): string | undefined {
   if (found === undefined || "why" in found) return undefined;
   const broken = found.broken.filter((object) => !mayBeUnfinished(object, at));
   const [newest] = broken;

@@ -1,6 +1,6 @@
 import type { BackupReport } from "../../backup/listing.ts";
 import { formatDuration } from "../../lib/duration.ts";
-import type { BackupPlace } from "../facts/backups.ts";
+import type { ListedDestination } from "../facts/backups.ts";
 import { defineProblem } from "../problem.ts";
 
 /** Stale after two intervals, as in the alert: the next backup makes up for a single missed one. */
@@ -18,13 +18,13 @@ export const staleBackup = defineProblem({
   settlesMs: 900_000,
   needs: ["backups"],
   find: ({ backups, at }) => {
-    const details = backups.flatMap((place) => whyStale(place, at) ?? []);
+    const details = backups.flatMap((destination) => whyStale(destination, at) ?? []);
     return details.length === 0 ? [] : [{ detail: details.join("; ") }];
   },
 });
 
 /** Undefined if the destination has a recent backup, or has not been listed yet. */
-export function whyStale({ destination, intervalMs, found }: BackupPlace, at: number): string | undefined {
+export function whyStale({ destination, intervalMs, found }: ListedDestination, at: number): string | undefined {
   if (found === undefined) return undefined;
   if ("why" in found) return `${destination} cannot be listed`;
   const { report } = found;

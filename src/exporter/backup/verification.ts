@@ -82,19 +82,22 @@ export async function verificationFamilies(
 ): Promise<Family[]> {
   const committedIndex = watches.some((watch) => verifiedAt(watch)) ? await readCommittedIndex(context) : undefined;
   const now = context.clock.now();
-  const places = watches.flatMap((watch) => {
+  const entries = watches.flatMap((watch) => {
     const { destination, verifier } = watch;
     if (verifier === undefined) return [];
     return [{ destination, listing: watch.state().listing, usage: verifier.usage(), snapshot: verifiedAt(watch) }];
   });
-  type Place = (typeof places)[number];
-  const family = (declared: FamilyDeclaration, read: (place: Place) => readonly Sample[] | number | undefined) =>
+  type DestinationEntry = (typeof entries)[number];
+  const family = (
+    declared: FamilyDeclaration,
+    read: (entry: DestinationEntry) => readonly Sample[] | number | undefined,
+  ) =>
     withSamples(
       declared,
-      places.flatMap((place) => {
-        const found = read(place) ?? [];
+      entries.flatMap((entry) => {
+        const found = read(entry) ?? [];
         const samples: readonly Sample[] = typeof found === "number" ? [{ value: found }] : found;
-        return samples.map(({ labels, value }) => ({ labels: { destination: place.destination, ...labels }, value }));
+        return samples.map(({ labels, value }) => ({ labels: { destination: entry.destination, ...labels }, value }));
       }),
     );
   return [

@@ -23,8 +23,8 @@ const measure = (family: FamilyDeclaration, read: Measure["read"]): Measure => (
 
 /**
  * Reads from the last listing only. If that failed, no older value is repeated: VaultBackupStale treats "cannot be
- * listed" as "no recent backup", and its 15 minutes allow for short failures. A place that only reports has no sample
- * unless `readReport` gives one.
+ * listed" as "no recent backup", and its 15 minutes allow for short failures. A destination that only reports has no
+ * sample unless `readReport` gives one.
  */
 const found = (
   family: FamilyDeclaration,

@@ -83,7 +83,7 @@ const peerStatus = gauge(
   [...PEER, "raft_status", "node_status"],
 );
 
-/** A raft member with its place in the topology, and all that autopilot says about it. */
+/** A raft member with its role in the topology, and all that autopilot says about it. */
 type Peer = { readonly member: Member; readonly autopilot: AutopilotServer | undefined; readonly isHealthy: boolean };
 
 export function createRaftCollector(lastProgress?: LastProgress): Collector {

@@ -4,7 +4,7 @@ import type { FittedChart } from "./fit-chart.ts";
 import { cutToWidth, textWidth } from "./text-width.ts";
 import { timeTicks, valueTicks, type Tick } from "./ticks.ts";
 
-/** What differs between the places that show a chart. Lengths are in SVG pixels. */
+/** The settings that differ between the interfaces that show a chart. Lengths are in SVG pixels. */
 export type Frame = {
   readonly width: number;
   readonly margin: number;
@@ -28,7 +28,7 @@ export const SIZE = {
 } as const;
 
 /** `x` is the position of its line; `row` and `leftwards` place its label. */
-type PlacedMark = {
+type PositionedMark = {
   readonly x: number;
   readonly label: string;
   readonly row: number;
@@ -55,7 +55,7 @@ export type Layout = Frame &
     readonly plot: Box;
     readonly times: readonly Tick[];
     readonly levels: readonly Tick[];
-    readonly marks: readonly PlacedMark[];
+    readonly marks: readonly PositionedMark[];
     /** The unit, if it is too long to repeat beside each value; otherwise empty. */
     readonly unit: string;
     readonly legend: Legend;
@@ -68,7 +68,7 @@ export function layoutOf(chart: FittedChart, frame: Frame): Layout {
   const right = frame.width - frame.margin - 6;
   const x = linear([chart.from, chart.to], [left, right]);
   const unit = isLong(chart.scale) ? chart.scale.suffix.trim() : "";
-  const marks = placeMarks(chart, x, frame);
+  const marks = positionMarks(chart, x, frame);
   const markRows = marks.reduce((rows, { row }) => Math.max(rows, row + 1), 0);
   const top = frame.titleHeight + markRows * SIZE.markRow + (unit === "" ? 8 : SIZE.unitRow);
   const bottom = top + frame.plotHeight;
@@ -129,7 +129,7 @@ function timesOf({ from, to, lines }: FittedChart, width: number): readonly Tick
   return ticks.some(({ label }) => label.length > 6) ? timeTicks(from, to, Math.max(1, width / 90)) : ticks;
 }
 
-function placeMarks({ marks }: FittedChart, xOf: Axes["x"], { width, margin }: Frame): readonly PlacedMark[] {
+function positionMarks({ marks }: FittedChart, xOf: Axes["x"], { width, margin }: Frame): readonly PositionedMark[] {
   const rows: number[] = [];
   return marks
     .toSorted((one, other) => one.at - other.at)

@@ -51,7 +51,7 @@ export function writeRange(chart: FittedChart): string {
   return [...new Set(ends.map((value) => writeScaled(value, { ...chart.scale, divisor: 1 })))].join(" to ");
 }
 
-/** What a screen reader says in place of the picture. */
+/** The text alternative for screen readers. */
 function summaryOf(chart: FittedChart): string {
   const { title, lines, scale } = chart;
   const ends = lines.map(

@@ -29,7 +29,7 @@ const STEPS = [
   28 * DAY,
 ] as const;
 
-/** A place on an axis, and its label. */
+/** A position on an axis, and its label. */
 export type Tick = { readonly at: number; readonly label: string };
 
 /** Chooses round times in UTC, which divide the time axis into at most so many parts. */

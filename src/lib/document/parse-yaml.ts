@@ -2,7 +2,7 @@ import { isScalar, LineCounter, parseDocument, visit, type Node, type YAMLError 
 import { decodeText } from "../decode-text.ts";
 import type { Finding } from "../finding.ts";
 import { redact } from "../secret.ts";
-import { createPositions, placeOf, type LocatedDocument, type Place, type Positions } from "./positions.ts";
+import { createPositions, positionAt, type LocatedDocument, type SourcePosition, type Positions } from "./positions.ts";
 
 /** A YAML file as a JSON-like value with its positions, or all that is wrong with its syntax. */
 type YamlReading =
@@ -121,8 +121,8 @@ function countValues(value: unknown, limit: number): number {
 function syntaxFindings(file: string, { document, lines }: LocatedDocument): readonly Finding[] {
   const errors: readonly YAMLError[] = [...document.errors, ...document.warnings];
   const exhausted = errors.find(({ code }) => code === "RESOURCE_EXHAUSTION");
-  if (exhausted !== undefined) return [finding(file, placeOf(lines, exhausted.pos[0]), "nested too deeply")];
-  return errors.map((error) => finding(file, placeOf(lines, error.pos[0]), describeYamlError(error)));
+  if (exhausted !== undefined) return [finding(file, positionAt(lines, exhausted.pos[0]), "nested too deeply")];
+  return errors.map((error) => finding(file, positionAt(lines, error.pos[0]), describeYamlError(error)));
 }
 
 /**
@@ -133,7 +133,7 @@ function nodeFindings(file: string, { document, lines }: LocatedDocument): reado
   const findings: Finding[] = [];
   let aliases = 0;
   const add = (node: Node, rule: string, message: string): void =>
-    void findings.push({ ...finding(file, placeOf(lines, node.range?.[0] ?? 0), message), rule });
+    void findings.push({ ...finding(file, positionAt(lines, node.range?.[0] ?? 0), message), rule });
   visit(document, {
     Map(_key, { items }) {
       const seen = new Set<unknown>();
@@ -163,8 +163,8 @@ function describeYamlError({ code, message }: YAMLError): string {
 }
 
 /** The parser quotes what it did not expect, which may be a pasted secret. */
-function finding(file: string, place: { line: number; column: number }, message: string): Finding {
-  return { file, ...place, rule: "yaml-syntax", message: redact(message) };
+function finding(file: string, position: { line: number; column: number }, message: string): Finding {
+  return { file, ...position, rule: "yaml-syntax", message: redact(message) };
 }
 
 /**
@@ -178,7 +178,7 @@ const IN_SYNTAX = new RegExp(`${ODD.source}(?:(?<=(?:^[ -]{0,200}|[:,{[] ?).)|(?
 
 type Reading =
   { readonly ok: true; readonly value: unknown } | { readonly ok: false; readonly findings: readonly Finding[] };
-type Blame = Place & { readonly message: string };
+type Blame = SourcePosition & { readonly message: string };
 
 /** Causes for which the parser reports only a consequence. */
 function blameForm(text: string): readonly Blame[] | undefined {
@@ -203,11 +203,13 @@ function blameSpaces(text: string, reading: Reading, read: (text: string) => Rea
 
 function differs(written: Reading, cleaned: Reading): boolean {
   if (!cleaned.ok)
-    return !written.ok && placesOf(written.findings).some((at) => !placesOf(cleaned.findings).includes(at));
+    return (
+      !written.ok && findingPositions(written.findings).some((at) => !findingPositions(cleaned.findings).includes(at))
+    );
   return !written.ok || normalizeSpaces(written.value) !== normalizeSpaces(cleaned.value);
 }
 
-function placesOf(findings: readonly Finding[]): readonly string[] {
+function findingPositions(findings: readonly Finding[]): readonly string[] {
   return findings.map(({ line, column }) => `${line}:${column}`);
 }
 

@@ -10,8 +10,8 @@ import {
   type Scalar,
 } from "yaml";
 
-/** A place in a file, both 1-based. */
-export type Place = { readonly line: number; readonly column: number };
+/** A position in a file, both 1-based. */
+export type SourcePosition = { readonly line: number; readonly column: number };
 
 /** A path into a document: keys of maps and indexes of lists. */
 export type DocumentPath = readonly PropertyKey[];
@@ -19,8 +19,8 @@ export type DocumentPath = readonly PropertyKey[];
 /** Which part to point at: the key, the value (default), or a character of the value's text (0-based). */
 type Aim = { readonly on?: "key" | "value"; readonly offset?: number | undefined };
 
-/** Finds the place of a path in its file. For a path that does not exist it gives the nearest enclosing value. */
-export type Positions = { readonly at: (path: DocumentPath, aim?: Aim) => Place };
+/** Finds the position of a path in its file. For a path that does not exist it gives the nearest enclosing value. */
+export type Positions = { readonly at: (path: DocumentPath, aim?: Aim) => SourcePosition };
 
 export type LocatedDocument = {
   readonly document: Document.Parsed;
@@ -35,13 +35,13 @@ export function createPositions(located: LocatedDocument): Positions {
       const { key, node } = descend(document, path);
       const target = on === "key" ? (key ?? node) : (startOf(node) ?? key ?? node);
       const shift = offset === undefined || !isScalar(node) ? undefined : offsetInSource(node, text, offset);
-      return placeOf(lines, shift ?? startOffset(target));
+      return positionAt(lines, shift ?? startOffset(target));
     },
   };
 }
 
-/** Finds the place of a character of the file (0-based). */
-export function placeOf(lines: LineCounter, offset: number): Place {
+/** Finds the position of a character of the file (0-based). */
+export function positionAt(lines: LineCounter, offset: number): SourcePosition {
   const { line, col } = lines.linePos(offset);
   return { line: Math.max(1, line), column: Math.max(1, col) };
 }
@@ -70,7 +70,7 @@ function child(document: Document.Parsed, parent: Node | null | undefined, step:
   return pair === undefined ? undefined : { key: pair.key, node: pair.value };
 }
 
-/** An empty value has no useful place; the caller then points at its key. */
+/** An empty value has no useful position; the caller then points at its key. */
 function startOf(node: Node | null | undefined): Node | undefined {
   if (node === null || node === undefined) return undefined;
   return isScalar(node) && node.value === null && node.source === "" ? undefined : node;

@@ -101,7 +101,7 @@ export function findSecretsInText(file: string, text: string): readonly Finding[
 }
 
 /**
- * Makes the finding about a file that cannot be read: the place of a byte that is no text, or the system's code
+ * Makes the finding about a file that cannot be read: the position of a byte that is no text, or the system's code
  * (`ENOENT`, `EACCES`) and `advice`.
  */
 export function unreadableFile(file: string, error: unknown, advice = ""): Finding {

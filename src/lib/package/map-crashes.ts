@@ -14,7 +14,7 @@ export function mapCrashes(): void {
   });
 }
 
-/** Puts the places in the sources for the places in built files, where there is a source map beside them. */
+/** Replaces positions in built files by those in the sources, where there is a source map beside them. */
 export function mapStack(stack: string): string {
   const maps = new Map<string, SourceMap | undefined>();
   return stack.replaceAll(FRAME, (frame, url: string, line: string, column: string) => {

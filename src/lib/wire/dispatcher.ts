@@ -136,7 +136,7 @@ async function open(
   { isTls, hostname, port }: Target,
   tunnel?: Socket,
 ): Promise<Socket> {
-  const place = {
+  const endpoint = {
     protocol: isTls ? "https:" : "http:",
     hostname,
     host: hostname.includes(":") ? `[${hostname}]` : hostname,
@@ -144,6 +144,6 @@ async function open(
     ...(tunnel === undefined ? {} : { httpSocket: tunnel }),
   };
   return await new Promise((resolve, reject) => {
-    connector(place, (error, socket) => (error === null ? resolve(socket) : reject(error)));
+    connector(endpoint, (error, socket) => (error === null ? resolve(socket) : reject(error)));
   });
 }

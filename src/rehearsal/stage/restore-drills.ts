@@ -18,7 +18,7 @@ export function stagedRestoreDrills({ restoreDrill = {} }: ClusterSetting, { sta
   const records = createDrillRecords(stage.store.records);
   const earlier = last && recordOf(TEST_START - last.age, last.fails);
   return {
-    placeOf: () => "on the machine of sealwatch",
+    locationOf: () => "on the machine of sealwatch",
     lacks: async () => await Promise.resolve(stage.cluster.drillLacks()),
     last: async (cluster, destination) => (await records.get(cluster, destination)) ?? earlier,
     run: async ({ name }, destination) => {

@@ -33,7 +33,7 @@ export type Script = {
   readonly problems: () => readonly string[];
 };
 
-/** `since` and the times of arrival are places in one sequence. */
+/** `since` and the times of arrival are positions in one sequence. */
 type Held = { readonly answer: ScriptedResponse; readonly since: number };
 
 export function createScript(own: OwnCalls): Script {

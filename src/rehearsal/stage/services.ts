@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import type { FindLastGood, PrometheusApi, RevocationList, Series } from "../../actions/services.ts";
 import { readSnapshot, type ReadSnapshot } from "../../backup/read-snapshot.ts";
-import type { SnapshotPlace } from "../../backup/snapshot-target.ts";
+import type { SnapshotStore } from "../../backup/snapshot-target.ts";
 import type { Clock, Timestamp } from "../../lib/clock.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { snapshotArchive } from "../../sandbox/vault/routes/raft.ts";
@@ -14,7 +14,7 @@ const INDEX = 30;
 /**
  * Keeps snapshots in memory, starting with valid ones of these names. Saved snapshots are verified as in production.
  */
-export function createMemorySnapshots(names: readonly string[]): SnapshotPlace {
+export function createMemorySnapshots(names: readonly string[]): SnapshotStore {
   const held = new Map<string, Promise<ReadSnapshot>>();
   const signal = new AbortController().signal;
   for (const name of names) held.set(name, readSnapshot(oneOf(snapshotArchive(INDEX)), { signal }));
@@ -40,14 +40,18 @@ function taken(name: string): FailureError {
 }
 
 /** The last of the test's `snapshots` is the newest, and was taken at `at`. Its `damagedSnapshots` are newer. */
-export function stagedLastGood(setting: ClusterSetting, place: SnapshotPlace, at: Timestamp | undefined): FindLastGood {
+export function stagedLastGood(
+  setting: ClusterSetting,
+  snapshotStore: SnapshotStore,
+  at: Timestamp | undefined,
+): FindLastGood {
   const { snapshots = [], damagedSnapshots = [] } = setting;
   const destination = "nightly";
   return async (_, { name, signal }) => {
     const key = name ?? snapshots.at(-1) ?? "";
-    const read = await place.find(key, { signal });
+    const read = await snapshotStore.find(key, { signal });
     return {
-      found: read && { destination, where: place.where, key, at, read, metadata: undefined },
+      found: read && { destination, where: snapshotStore.where, key, at, read, metadata: undefined },
       passedOver: damagedSnapshots
         .filter((each) => name === undefined || each === name)
         .map((each) => `${destination}: ${each} is damaged: its gzip is broken`),

@@ -1,5 +1,5 @@
 import { actionPolicies, readingPolicyFor } from "../../actions/policy.ts";
-import type { SnapshotPlace } from "../../backup/snapshot-target.ts";
+import type { SnapshotStore } from "../../backup/snapshot-target.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { mergePolicy } from "../../lib/vault-policy.ts";
 import type { RunEvent } from "../../runs/engine/events.ts";
@@ -43,8 +43,8 @@ export type Stage = {
   readonly cluster: StagedCluster;
   readonly script: Script;
   readonly name: string;
-  /** Undefined if the test configures no place for snapshots. */
-  readonly snapshots: SnapshotPlace | undefined;
+  /** Undefined if the test configures no destination for snapshots. */
+  readonly snapshots: SnapshotStore | undefined;
   readonly events: readonly RunEvent[];
   readonly calls: readonly StagedCall[];
   readonly crashed: () => boolean;
@@ -118,7 +118,7 @@ class StageState implements Stage {
   readonly cluster: StagedCluster;
   readonly script: Script;
   readonly name: string;
-  readonly snapshots: SnapshotPlace | undefined;
+  readonly snapshots: SnapshotStore | undefined;
   readonly events: RunEvent[] = [];
   readonly calls: StagedCall[] = [];
   readonly #actions: Rehearsed["actions"];

@@ -12,7 +12,7 @@ import {
   joinConditions,
   type Condition,
   type Origin,
-  type Placed,
+  type AssembledStep,
   type Source,
 } from "./origins.ts";
 import { usePart } from "./use-part.ts";
@@ -36,7 +36,7 @@ export type Parts = { readonly names: readonly string[]; readonly get: (name: st
 /** A runbook of plain steps. Do NOT use it if there are `mistakes`. */
 export type Assembled = Source & {
   readonly runbook: Runbook;
-  readonly placed: readonly Placed[];
+  readonly assembledSteps: readonly AssembledStep[];
   readonly mistakes: readonly Finding[];
 };
 
@@ -55,8 +55,8 @@ type Context = Assembly & Origin & { readonly conditions: readonly Condition[]; 
 const NO_PARTS: Parts = { names: [], get: () => undefined };
 
 /**
- * Puts the steps of blocks, parts and extensions in their places. None of these shows in the path of a step, so a step
- * that moves into one keeps its name for people, tests and stored runs. Never throws.
+ * Inlines the steps of blocks, parts and extensions. None of these shows in the path of a step, so a step that moves
+ * into one keeps its name for people, tests and stored runs. Never throws.
  */
 export function assemble(
   { written, ...source }: RunbookFile,
@@ -64,12 +64,12 @@ export function assemble(
   extensions: readonly ExtensionFile[] = [],
 ): Assembled {
   const assembly: Assembly = { written, parts, extensions, points: new Set(), mistakes: [], used: { count: 0 } };
-  const placed = placeAll(written.steps, { ...assembly, source, at: ["steps"], conditions: [], marks: {} });
-  const mistakes = [...assembly.mistakes, ...unknownPoints(assembly), ...clashes(placed)];
+  const assembledSteps = expandAll(written.steps, { ...assembly, source, at: ["steps"], conditions: [], marks: {} });
+  const mistakes = [...assembly.mistakes, ...unknownPoints(assembly), ...clashes(assembledSteps)];
   return {
     ...source,
-    runbook: { ...written, steps: placed.map(({ step }) => step) as Runbook["steps"] },
-    placed,
+    runbook: { ...written, steps: assembledSteps.map(({ step }) => step) as Runbook["steps"] },
+    assembledSteps,
     mistakes,
   };
 }
@@ -79,26 +79,26 @@ function refuse(context: Context, rule: string, path: DocumentPath, message: str
   return [];
 }
 
-function placeAll(entries: readonly Entry[], around: Context): readonly Placed[] {
+function expandAll(entries: readonly Entry[], around: Context): readonly AssembledStep[] {
   return entries.flatMap((entry, index) => {
     const at = [...around.at, index];
     const own = entry.when === undefined ? [] : [{ source: around.source, at: [...at, "when"], text: entry.when }];
     const context = { ...around, at, conditions: [...around.conditions, ...own] };
-    if ("forEach" in entry) return [placeLoop(entry, context)];
-    if (!("steps" in entry || "use" in entry || "point" in entry)) return [place(entry, context)];
+    if ("forEach" in entry) return [expandLoop(entry, context)];
+    if (!("steps" in entry || "use" in entry || "point" in entry)) return [expandStep(entry, context)];
     refuseClock(entry.when, context);
-    if ("point" in entry) return placePoint(entry, context);
-    return inPhase("use" in entry ? placePart(entry, context) : placeBlock(entry, context), entry.phase);
+    if ("point" in entry) return expandPoint(entry, context);
+    return inPhase("use" in entry ? expandPart(entry, context) : expandBlock(entry, context), entry.phase);
   });
 }
 
-function inPhase(placed: readonly Placed[], phase: string | undefined): readonly Placed[] {
-  return placed.map((each, index) =>
+function inPhase(expanded: readonly AssembledStep[], phase: string | undefined): readonly AssembledStep[] {
+  return expanded.map((each, index) =>
     index > 0 || phase === undefined ? each : { ...each, step: { ...each.step, phase } },
   );
 }
 
-function place(step: Step & Marks, { source, at, conditions, marks }: Context): Placed {
+function expandStep(step: Step & Marks, { source, at, conditions, marks }: Context): AssembledStep {
   const when = joinConditions(conditions);
   return { source, at, conditions, inner: [], step: { ...step, ...marks, ...(when !== undefined && { when }) } };
 }
@@ -111,15 +111,15 @@ function refuseClock(when: string | undefined, context: Context): void {
   refuse(context, "block-condition", ["when"], message);
 }
 
-function placeLoop(loop: Loop, context: Context): Placed {
+function expandLoop(loop: Loop, context: Context): AssembledStep {
   const { stop: _stop, ...step } = loop;
-  const inner = placeBlock(loop, { ...context, conditions: [] });
-  return { ...place({ ...step, steps: inner.map((each) => each.step) }, context), inner };
+  const inner = expandBlock(loop, { ...context, conditions: [] });
+  return { ...expandStep({ ...step, steps: inner.map((each) => each.step) }, context), inner };
 }
 
-function placeBlock({ id, stop, steps }: Block, context: Context): readonly Placed[] {
-  const placed = placeAll(steps, { ...context, at: [...context.at, "steps"] });
-  if (stop === undefined) return placed;
+function expandBlock({ id, stop, steps }: Block, context: Context): readonly AssembledStep[] {
+  const expanded = expandAll(steps, { ...context, at: [...context.at, "steps"] });
+  if (stop === undefined) return expanded;
   const { when, say, offer, every, title = "Is it safe to go on?", ...call } = stop;
   const check: Step & Marks = {
     ...call,
@@ -128,15 +128,15 @@ function placeBlock({ id, stop, steps }: Block, context: Context): readonly Plac
     onFailure: "ask",
     expect: `!${bracketed(when)}`,
     otherwise: { finish: "stopped", say, ...(offer !== undefined && { offer }) },
-    stops: { steps: placed.map(({ step }) => step.id), every },
+    stops: { steps: expanded.map(({ step }) => step.id), every },
   };
-  return [place(check, { ...context, at: [...context.at, "stop"] }), ...placed];
+  return [expandStep(check, { ...context, at: [...context.at, "stop"] }), ...expanded];
 }
 
 /** Parts multiply, so they are counted before they are copied. The rule too-many-steps has the same limit. */
 const MAX_USED_STEPS = 500;
 
-function placePart(use: Use, context: Context): readonly Placed[] {
+function expandPart(use: Use, context: Context): readonly AssembledStep[] {
   const { parts, written, source, at, used } = context;
   const name = use.use;
   if (!parts.names.includes(name))
@@ -159,11 +159,11 @@ function placePart(use: Use, context: Context): readonly Placed[] {
   const { explicit: _explicit, ...marks } = context.marks;
   return steps.map((step) => {
     const own = step.when === undefined ? [] : [{ source, at, text: step.when }];
-    return place(step, { ...context, marks, conditions: [...context.conditions, ...own] });
+    return expandStep(step, { ...context, marks, conditions: [...context.conditions, ...own] });
   });
 }
 
-function placePoint({ point }: Point, context: Context): readonly Placed[] {
+function expandPoint({ point }: Point, context: Context): readonly AssembledStep[] {
   if (context.marks.addedAt !== undefined || context.written.id.endsWith(PART))
     return refuse(context, "misplaced-point", ["point"], "only a runbook has points, not a part or an extension");
   if (context.points.has(point))
@@ -171,7 +171,7 @@ function placePoint({ point }: Point, context: Context): readonly Placed[] {
   context.points.add(point);
   return context.extensions.flatMap(({ extension: { add, explicit }, ...source }) => {
     const added = (Object.hasOwn(add, point) ? add[point] : undefined) ?? [];
-    return placeAll(added, {
+    return expandAll(added, {
       ...context,
       source,
       at: ["add", point],
@@ -195,11 +195,11 @@ function unknownPoints({ written: { id }, extensions, points }: Assembly): reado
 }
 
 /** The rule duplicate-step-id blames the later step, which may be in a file that the author cannot change. */
-function clashes(placed: readonly Placed[]): readonly Finding[] {
-  const all = flatten(placed);
+function clashes(expanded: readonly AssembledStep[]): readonly Finding[] {
+  const all = flatten(expanded);
   return all.flatMap((each, index) => {
     const { id, part } = each.step;
-    const isTaken = (other: Placed, at: number): boolean =>
+    const isTaken = (other: AssembledStep, at: number): boolean =>
       other.step.id === id && (rankOf(other) - rankOf(each) || at - index) < 0;
     if (rankOf(each) === 0 || !all.some(isTaken)) return [];
     const advice = part === undefined ? "choose another" : 'rename the step of the part with "ids" or "prefix"';
@@ -209,10 +209,10 @@ function clashes(placed: readonly Placed[]): readonly Finding[] {
 }
 
 /** Of two steps with one id, the one of higher rank must give way. */
-function rankOf({ step: { part, addedAt } }: Placed): number {
+function rankOf({ step: { part, addedAt } }: AssembledStep): number {
   return (addedAt === undefined ? 0 : 2) + (part === undefined ? 0 : 1);
 }
 
-function flatten(placed: readonly Placed[]): readonly Placed[] {
-  return placed.flatMap((each) => [each, ...flatten(each.inner)]);
+function flatten(expanded: readonly AssembledStep[]): readonly AssembledStep[] {
+  return expanded.flatMap((each) => [each, ...flatten(each.inner)]);
 }

@@ -1,7 +1,7 @@
 import type { DocumentPath, Positions } from "../../lib/document/positions.ts";
 import type { Finding } from "../../lib/finding.ts";
 import { redact } from "../../lib/secret.ts";
-import type { RunbookProblem } from "../places.ts";
+import type { RunbookProblem } from "../field-compiler.ts";
 import type { Step } from "../schema.ts";
 import type { Marks } from "./marks.ts";
 
@@ -13,11 +13,11 @@ export type Origin = { readonly source: Source; readonly at: DocumentPath };
 export type Condition = Origin & { readonly text: string };
 
 /** An assembled step. The origin of a part's step is its `use`. */
-export type Placed = Origin & {
+export type AssembledStep = Origin & {
   readonly step: Step & Marks;
   /** What its `when` was joined from, the outermost first. */
   readonly conditions: readonly Condition[];
-  readonly inner: readonly Placed[];
+  readonly inner: readonly AssembledStep[];
 };
 
 const AND = " && ";
@@ -33,8 +33,8 @@ export function bracketed(expression: string): string {
 
 export function findingAt({ source, at }: Origin, rule: string, problem: RunbookProblem): Finding {
   const { path, on = "value", offset, message } = problem;
-  const place = source.positions.at([...at, ...path], { on, offset });
-  return { file: source.file, ...place, rule, message: redact(message) };
+  const position = source.positions.at([...at, ...path], { on, offset });
+  return { file: source.file, ...position, rule, message: redact(message) };
 }
 
 /** A constant input makes some conditions of a part constant, and that is no mistake. */
@@ -42,29 +42,29 @@ const FINE_IN_PARTS: ReadonlySet<string> = new Set(["unreachable-step", "unreach
 
 /** Traces a problem of the assembled runbook back to its file. Undefined if it is none of the author's. */
 export function traceBack(
-  around: Origin & Pick<Placed, "inner">,
+  around: Origin & Pick<AssembledStep, "inner">,
   rule: string,
   problem: RunbookProblem,
 ): (Origin & { readonly problem: RunbookProblem }) | undefined {
   const [key, index, ...path] = problem.path;
-  const placed = key === "steps" && typeof index === "number" ? around.inner[index] : undefined;
-  if (placed === undefined) return { ...around, problem };
-  const { part, stops } = placed.step;
+  const assembled = key === "steps" && typeof index === "number" ? around.inner[index] : undefined;
+  if (assembled === undefined) return { ...around, problem };
+  const { part, stops } = assembled.step;
   const inside = { ...problem, path };
   if (part !== undefined && FINE_IN_PARTS.has(rule) && path.length > 0) return undefined;
-  const condition = path[0] === "when" ? inCondition(placed, inside) : undefined;
+  const condition = path[0] === "when" ? inCondition(assembled, inside) : undefined;
   if (condition?.at.at(-1) === "when") return condition;
   if (part !== undefined)
-    return { ...placed, problem: { path: ["use"], message: `in the part "${part}": ${problem.message}` } };
-  return stops === undefined ? traceBack(placed, rule, inside) : { ...placed, problem: inStop(inside) };
+    return { ...assembled, problem: { path: ["use"], message: `in the part "${part}": ${problem.message}` } };
+  return stops === undefined ? traceBack(assembled, rule, inside) : { ...assembled, problem: inStop(inside) };
 }
 
-function inCondition({ conditions }: Placed, problem: RunbookProblem): ReturnType<typeof traceBack> {
+function inCondition({ conditions }: AssembledStep, problem: RunbookProblem): ReturnType<typeof traceBack> {
   let offset = (problem.offset ?? 0) - (conditions.length > 1 ? 1 : 0);
   for (const condition of conditions) {
-    const place = problem.offset === undefined ? {} : { offset: Math.max(0, offset) };
+    const position = problem.offset === undefined ? {} : { offset: Math.max(0, offset) };
     if (offset <= condition.text.length || condition === conditions.at(-1))
-      return { ...condition, problem: { ...problem, ...place, path: [] } };
+      return { ...condition, problem: { ...problem, ...position, path: [] } };
     offset -= bracketed(condition.text).length + AND.length;
   }
   return undefined;

@@ -2,7 +2,7 @@ import { suggestion } from "../../lib/nearest.ts";
 import { splitTemplate } from "../expression/split-template.ts";
 import { parseTree, readChain, references, visitTree, type Visit } from "../expression/syntax-tree.ts";
 import { inputDefault, readInputValue } from "../input-value.ts";
-import type { RunbookProblem } from "../places.ts";
+import type { RunbookProblem } from "../field-compiler.ts";
 import type { Input, Runbook, Step } from "../schema.ts";
 import { ownSteps } from "../steps.ts";
 import { isExplicit, marksOf, type Marks } from "./marks.ts";

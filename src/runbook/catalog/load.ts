@@ -56,45 +56,49 @@ export async function loadCatalog(source: CatalogSource): Promise<LoadedCatalog>
   const { only, readText } = source;
   const listing = await listFolders(source);
   const names = [...(only ?? listing.offered)].sort();
-  const placesOf = (name: string): Places => findPlaces(name, listing, source.directory, names.includes(name));
+  const locationsOf = (name: string): FileLocations =>
+    findLocations(name, listing, source.directory, names.includes(name));
   // With `only`, the file that cannot be read already reveals an unreadable `directory`.
   const broken = listing.unreadable.filter(({ layer }) => only === undefined || layer > 0).map(unreadableFolder);
-  for (const name of names) if (name.endsWith(".yml")) broken.push(otherEnding(placesOf(name)[0].file, name));
+  for (const name of names) if (name.endsWith(".yml")) broken.push(otherEnding(locationsOf(name)[0].file, name));
   const wanted = names.filter((name) => isRunbookFile(name) && !name.startsWith("."));
-  const filesNamed = (name: string): readonly string[] => placesOf(name).map(({ file }) => file);
+  const filesNamed = (name: string): readonly string[] => locationsOf(name).map(({ file }) => file);
   const files = await readFiles(wanted, { known: listing.all, filesNamed, readText });
   const lint = createFileLinter(files, source, listing.all.filter(isRunbookFile));
   const [runbooks, parts] = [new Map<string, CatalogEntry>(), new Map<string, CatalogEntry>()];
   for (const name of wanted) {
-    const places = placesOf(name);
-    const place = { ...placeOf(places, files.get(name)), ...shippedIn(lint(name), places[0].file, files) };
-    const findings = addRunbook(name, place, lint, name.endsWith(partFile("")) ? parts : runbooks);
-    if (findings.length > 0) broken.push({ ...namesOf(name, files), ...places[0], findings });
+    const locations = locationsOf(name);
+    const location = { ...locationOf(locations, files.get(name)), ...shippedIn(lint(name), locations[0].file, files) };
+    const findings = addRunbook(name, location, lint, name.endsWith(partFile("")) ? parts : runbooks);
+    if (findings.length > 0) broken.push({ ...namesOf(name, files), ...locations[0], findings });
   }
   const findings = sortFindings(broken.flatMap((each) => each.findings));
   return { runbooks, ...(parts.size > 0 && { parts }), broken, findings };
 }
 
-type Place = Omit<CatalogEntry, keyof Linted>;
+type FileLocation = Omit<CatalogEntry, keyof Linted>;
 
 /** The file that counts, and those of its name below it. */
-type Places = readonly [Place, ...Place[]];
+type FileLocations = readonly [FileLocation, ...FileLocation[]];
 
 /** A file that is wanted for itself never comes from a folder that only supplies includes. */
-function findPlaces(name: string, listing: Listing, directory: string, isWanted: boolean): Places {
+function findLocations(name: string, listing: Listing, directory: string, isWanted: boolean): FileLocations {
   const holding = listing.holding(name);
   const [folder = { path: directory, layer: 0 }, earlier] = holding.filter(({ layer }) => layer >= 0 || !isWanted);
-  const placeIn = ({ path, layer }: Folder): Place => ({ file: join(path, name), ...(layer > 0 && { layer }) });
-  const top = { ...placeIn(folder), ...(earlier !== undefined && { replaces: join(earlier.path, name) }) };
-  return [top, ...holding.filter((each) => each !== folder).map(placeIn)];
+  const locationIn = ({ path, layer }: Folder): FileLocation => ({
+    file: join(path, name),
+    ...(layer > 0 && { layer }),
+  });
+  const top = { ...locationIn(folder), ...(earlier !== undefined && { replaces: join(earlier.path, name) }) };
+  return [top, ...holding.filter((each) => each !== folder).map(locationIn)];
 }
 
-function placeOf([top, ...below]: Places, read: ReadFile | undefined): Place {
+function locationOf([top, ...below]: FileLocations, read: ReadFile | undefined): FileLocation {
   const base = read?.ok === true ? below[read.extensions.length - 1] : undefined;
   return base === undefined ? top : { ...base, file: top.file, extends: base.file };
 }
 
-function shippedIn(linted: ReturnType<FileLinter>, file: string, files: Files): Pick<Place, "shippedIncludes"> {
+function shippedIn(linted: ReturnType<FileLinter>, file: string, files: Files): Pick<FileLocation, "shippedIncludes"> {
   if (!linted.ok || isShipped(file)) return {};
   const shippedIncludes = Object.keys(linted.entry.included).filter((id) => {
     const read = files.get(`${id}.yaml`);
@@ -131,7 +135,7 @@ function namesOf(name: string, files: Files): Pick<BrokenRunbook, "id" | "alerts
 
 function addRunbook(
   name: string,
-  place: Place,
+  location: FileLocation,
   lint: FileLinter,
   runbooks: Map<string, CatalogEntry>,
 ): readonly Finding[] {
@@ -141,9 +145,9 @@ function addRunbook(
   const { id } = entry.runbook;
   const other = runbooks.get(id);
   if (other !== undefined)
-    return [atStart(place.file, "duplicate-runbook", `the id "${id}" is that of ${other.file} already`)];
+    return [atStart(location.file, "duplicate-runbook", `the id "${id}" is that of ${other.file} already`)];
   if (name !== `${id}.yaml`)
-    return [atStart(place.file, "file-name", `holds the runbook "${id}"; call the file ${id}.yaml`)];
-  runbooks.set(id, { ...entry, ...place });
+    return [atStart(location.file, "file-name", `holds the runbook "${id}"; call the file ${id}.yaml`)];
+  runbooks.set(id, { ...entry, ...location });
   return [];
 }

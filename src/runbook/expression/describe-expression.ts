@@ -8,7 +8,7 @@ import { readChain } from "./syntax-tree.ts";
 /** A chain of names, such as `steps.seal.type`. */
 export type Chain = readonly string[];
 
-/** What the chains of names stand for at one place in a runbook. */
+/** The meaning of the chains of names at one position in a runbook. */
 export type Vocabulary = {
   /** Replaces one of the author's `names` that stands for a plain chain by that chain. */
   readonly expand: (chain: Chain) => Chain;

@@ -6,7 +6,7 @@ import { parseTree, readChain, references, visitTree, type Visit } from "./synta
 /** A runbook's `names`: each stands for its expression, wherever it is used. */
 export type Names = Readonly<Record<string, string>>;
 
-/** A place in the expression as it was written. `name` is set if the place is a use of that name. */
+/** A position in the expression as it was written. `name` is set if the position is a use of that name. */
 export type Origin = { readonly offset: number; readonly name?: string };
 
 /** An expression in which every name is replaced. */
@@ -36,8 +36,8 @@ export function expandNames(text: string, names: Names, within: readonly string[
     if ("text" in edit && length <= MAX_EXPANDED) edits.push(edit);
     else {
       const message = "text" in edit ? TOO_LARGE : edit.message;
-      const place = { offset: visit.node.start, ...(edit.name !== undefined && { name: edit.name }) };
-      return { text, origin: (offset) => ({ offset }), problem: { ...place, message } };
+      const position = { offset: visit.node.start, ...(edit.name !== undefined && { name: edit.name }) };
+      return { text, origin: (offset) => ({ offset }), problem: { ...position, message } };
     }
   }
   return applyEdits(
@@ -94,7 +94,7 @@ function hiddenArgument(node: Extract<ASTNode, { op: "call" }>): Edit | undefine
 function applyEdits(source: string, edits: readonly Edit[]): Expansion {
   let text = "";
   let at = 0;
-  const placed = edits.map((edit) => {
+  const positioned = edits.map((edit) => {
     text += source.slice(at, edit.start);
     const from = text.length;
     text += edit.text;
@@ -102,7 +102,7 @@ function applyEdits(source: string, edits: readonly Edit[]): Expansion {
     return { ...edit, from, to: text.length };
   });
   const origin = (offset: number): Origin => {
-    const edit = placed.findLast(({ from }) => from <= offset);
+    const edit = positioned.findLast(({ from }) => from <= offset);
     if (edit === undefined) return { offset };
     if (offset >= edit.to) return { offset: edit.end + offset - edit.to };
     return { offset: edit.start, ...(edit.name !== undefined && { name: edit.name }) };

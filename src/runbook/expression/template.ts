@@ -78,7 +78,7 @@ function writeOrUnknown(expression: Expression, values: ExpressionValues): strin
   }
 }
 
-/** What people read in place of a value or a sentence whose expression threw. */
+/** The text shown instead of a value or a sentence whose expression threw. */
 export function describeUnknown(error: unknown): string {
   return error instanceof NotKnownYet ? `(${error.known})` : "(unknown)";
 }

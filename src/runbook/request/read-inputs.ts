@@ -39,10 +39,10 @@ type Reading = {
 export function readInputs(runbook: Findable, words: readonly string[], clusters: readonly KnownCluster[]): ReadInputs {
   const reading: Reading = { runbook, clusters, values: new Map(), mistakes: [], nodes: [], hasGuess: false };
   const rest = words
-    .filter((word) => !placeAssignment(reading, word))
-    .filter((word) => !placeTarget(reading, word, false))
-    .filter((word) => isAbout(runbook, word) || !placeTarget(reading, word, true))
-    .filter((word) => !placeValue(reading, word));
+    .filter((word) => !consumeAssignment(reading, word))
+    .filter((word) => !consumeTarget(reading, word, false))
+    .filter((word) => isAbout(runbook, word) || !consumeTarget(reading, word, true))
+    .filter((word) => !consumeValue(reading, word));
   inferCluster(reading);
   const stray = rest.filter((word) => !isAbout(runbook, word)).map((word) => strayWord(reading, word));
   dropInvalid(reading);
@@ -60,7 +60,7 @@ function put(reading: Reading, input: string | undefined, { kind, name, isGuess 
   reading.hasGuess ||= isGuess || input === undefined;
 }
 
-function placeAssignment(reading: Reading, word: string): boolean {
+function consumeAssignment(reading: Reading, word: string): boolean {
   const [, typed, value = ""] = ASSIGNMENT.exec(word) ?? [];
   if (typed === undefined) return false;
   const { inputs } = reading.runbook;
@@ -73,7 +73,7 @@ function placeAssignment(reading: Reading, word: string): boolean {
   return true;
 }
 
-function placeTarget(reading: Reading, word: string, mayGuess: boolean): boolean {
+function consumeTarget(reading: Reading, word: string, mayGuess: boolean): boolean {
   const only = free(reading, (input) => takes(input, "cluster")).length === 0 ? "node" : undefined;
   const target = findTarget(word, reading.clusters, only);
   if (target === undefined || (target.isGuess && !mayGuess)) return false;
@@ -87,7 +87,7 @@ function placeTarget(reading: Reading, word: string, mayGuess: boolean): boolean
 }
 
 /** Any word may be a node of a cluster whose nodes are not discovered yet. */
-function placeValue(reading: Reading, word: string): boolean {
+function consumeValue(reading: Reading, word: string): boolean {
   const isOwn = isAbout(reading.runbook, word);
   const [node] = isOwn || namesOf(reading, "node").length > 0 ? [] : free(reading, ({ type }) => type === "node");
   const fits = (input: Input): boolean =>

@@ -62,15 +62,15 @@ export function takes({ type, label }: Input, kind: Target["kind"]): boolean {
   return type === kind || (type === "string" && label === `vault_${kind}`);
 }
 
-/** The inputs that aim a runbook at the place of a problem. */
+/** The inputs that point a runbook at the cluster and node of a problem. */
 export function inputsFor(
   inputs: Readonly<Record<string, Input>>,
-  place: Readonly<Record<Target["kind"], string | undefined>>,
+  location: Readonly<Record<Target["kind"], string | undefined>>,
 ): Readonly<Record<string, string>> {
   return Object.fromEntries(
     (["cluster", "node"] as const).flatMap((kind) => {
       const [name] = Object.entries(inputs).find(([, input]) => takes(input, kind)) ?? [];
-      return name === undefined || place[kind] === undefined ? [] : [[name, place[kind]]];
+      return name === undefined || location[kind] === undefined ? [] : [[name, location[kind]]];
     }),
   );
 }

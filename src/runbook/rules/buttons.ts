@@ -3,7 +3,7 @@ import { suggestion } from "../../lib/nearest.ts";
 import { offersOf, SELF, type Declared } from "../annotations.ts";
 import type { StepCompilation } from "../compile-step.ts";
 import { optionsOf } from "../input-value.ts";
-import type { RunbookProblem } from "../places.ts";
+import type { RunbookProblem } from "../field-compiler.ts";
 import type { OwnStep } from "../steps.ts";
 import { sentencesOf } from "../text.ts";
 import type { Rule } from "./rule.ts";

@@ -6,7 +6,7 @@ import type { StepCompilation } from "../compile-step.ts";
 import { constantOf, givenType, type CompiledStep, type CompiledWith } from "../compiled.ts";
 import type { Template } from "../expression/template.ts";
 import { describeType, zodValueType, type ValueType } from "../expression/types.ts";
-import type { RunbookProblem } from "../places.ts";
+import type { RunbookProblem } from "../field-compiler.ts";
 import type { Step } from "../schema.ts";
 import { calledBy, type CheckDeclaration } from "../scope.ts";
 import type { Rule } from "./rule.ts";
@@ -117,7 +117,7 @@ function withOf(step: CompiledStep): CompiledWith {
   return "with" in step ? step.with : {};
 }
 
-/** A step's call of a check or action, with its place in the file. */
+/** A step's call of a check or action, with its position in the file. */
 type Call = {
   readonly compilation: StepCompilation;
   readonly kind: "check" | "action";

@@ -3,7 +3,7 @@ import { formatDuration } from "../../lib/duration.ts";
 import type { StepCompilation } from "../compile-step.ts";
 import { constantCondition, type CompiledCheck, type CompiledStep } from "../compiled.ts";
 import { foldIncludes } from "../library.ts";
-import type { RunbookProblem } from "../places.ts";
+import type { RunbookProblem } from "../field-compiler.ts";
 import type { Runbook, Step } from "../schema.ts";
 import { ownSteps } from "../steps.ts";
 import type { Rule } from "./rule.ts";

@@ -1,7 +1,7 @@
 import type { DocumentPath } from "../../lib/document/positions.ts";
 import { suggestion } from "../../lib/nearest.ts";
 import type { StepCompilation } from "../compile-step.ts";
-import type { ExpressionPlace, RunbookProblem } from "../places.ts";
+import type { ExpressionPosition, RunbookProblem } from "../field-compiler.ts";
 import type { StepReference } from "../expression/syntax-tree.ts";
 import { givesResult } from "../scope.ts";
 import type { OwnStep } from "../steps.ts";
@@ -13,8 +13,8 @@ export const expressionType: Rule = {
   summary: "An expression or a template does not parse, names something unknown, or has the wrong type.",
   *check({ compilations, gives }) {
     const problems = compilations.flatMap((compilation) => {
-      const strays = compilation.problems.length > 0 ? strayPlaces(compilation, compilations) : [];
-      const own = compilation.problems.filter((problem) => !strays.some((place) => isAt(problem, place)));
+      const strays = compilation.problems.length > 0 ? strayPositions(compilation, compilations) : [];
+      const own = compilation.problems.filter((problem) => !strays.some((position) => isAt(problem, position)));
       return own.map((problem) => ({ problem, at: compilation.at }));
     });
     // A fault in a name would else be reported at each of its uses.
@@ -22,26 +22,26 @@ export const expressionType: Rule = {
     for (const { problem, at } of [...problems, ...gives.problems.map((each) => ({ problem: each, at: [] }))]) {
       if (inNames.has(problem.message)) continue;
       if (problem.name !== undefined) inNames.add(problem.message);
-      yield { ...problem, message: `${placeName(problem, at)}: ${problem.message}` };
+      yield { ...problem, message: `${describePosition(problem, at)}: ${problem.message}` };
     }
   },
 };
 
 /** References to steps that are not available are left to use-before-exists, which explains them better. */
-function strayPlaces(own: StepCompilation, all: readonly StepCompilation[]): readonly ExpressionPlace[] {
-  return own.places.filter((place) => strayReferences(own, all, place).length > 0);
+function strayPositions(own: StepCompilation, all: readonly StepCompilation[]): readonly ExpressionPosition[] {
+  return own.positions.filter((position) => strayReferences(own, all, position).length > 0);
 }
 
-function isAt({ path, offset = 0 }: RunbookProblem, place: ExpressionPlace): boolean {
+function isAt({ path, offset = 0 }: RunbookProblem, position: ExpressionPosition): boolean {
   return (
-    offset >= place.offset &&
-    offset <= place.offset + place.text.length &&
-    path.length === place.path.length &&
-    path.every((part, index) => part === place.path[index])
+    offset >= position.offset &&
+    offset <= position.offset + position.text.length &&
+    path.length === position.path.length &&
+    path.every((part, index) => part === position.path[index])
   );
 }
 
-function placeName({ path }: RunbookProblem, at: DocumentPath): string {
+function describePosition({ path }: RunbookProblem, at: DocumentPath): string {
   return path
     .slice(at.length)
     .map((step) => (typeof step === "number" ? step + 1 : String(step)))
@@ -54,11 +54,11 @@ export const useBeforeExists: Rule = {
     "An expression reads the result of a step that comes later, is inside a loop, does not exist or has no result.",
   *check({ compilations }) {
     for (const own of compilations)
-      for (const place of own.places)
-        for (const stray of strayReferences(own, compilations, place))
+      for (const position of own.positions)
+        for (const stray of strayReferences(own, compilations, position))
           yield {
-            path: place.path,
-            offset: place.offset + stray.offset,
+            path: position.path,
+            offset: position.offset + stray.offset,
             message: `${stray.name === undefined ? "" : `the name "${stray.name}": `}${describeStray(stray, own)}`,
           };
   },
@@ -76,13 +76,17 @@ function describeStray({ step, why }: StrayReference, { before }: OwnStep): stri
   )}`;
 }
 
-/** A read of a step's result that is not available at this place. */
+/** A read of a step's result that is not available at this position. */
 type StrayReference = StepReference & {
   readonly why: "unknown" | "later" | "no-result" | "cancel" | { readonly inside: string };
 };
 
 /** `all` has every step of the file. */
-function strayReferences(own: OwnStep, all: readonly OwnStep[], { reads }: ExpressionPlace): readonly StrayReference[] {
+function strayReferences(
+  own: OwnStep,
+  all: readonly OwnStep[],
+  { reads }: ExpressionPosition,
+): readonly StrayReference[] {
   return reads.flatMap((read): StrayReference[] => {
     const { step } = read;
     const found = own.before.find(({ id }) => id === step);

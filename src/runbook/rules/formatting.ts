@@ -1,6 +1,6 @@
 import { patternOf } from "../format-filled.ts";
 import { isWebAddress, MARKUP, SLOT } from "../formatting.ts";
-import type { ListPlace, RunbookProblem } from "../places.ts";
+import type { ListPosition, RunbookProblem } from "../field-compiler.ts";
 import { locatedTemplates } from "../text.ts";
 import type { Rule } from "./rule.ts";
 
@@ -14,7 +14,7 @@ export const brokenFormatting: Rule = {
 };
 
 /** `key` is the step's key under which the list stands. */
-function* problemsOf({ path, list }: ListPlace, key: PropertyKey | undefined): Generator<RunbookProblem> {
+function* problemsOf({ path, list }: ListPosition, key: PropertyKey | undefined): Generator<RunbookProblem> {
   if (key === "commands") return;
   for (const { template, at } of locatedTemplates(list))
     for (const message of mistakesIn(patternOf(template), key === "causes")) yield { path: [...path, ...at], message };

@@ -4,7 +4,7 @@ import { constantOf, givenType, type CompiledWith } from "../compiled.ts";
 import type { Template } from "../expression/template.ts";
 import { inputDefault, readInputValue } from "../input-value.ts";
 import { foldIncludes, includedIn, type Library } from "../library.ts";
-import type { RunbookProblem } from "../places.ts";
+import type { RunbookProblem } from "../field-compiler.ts";
 import type { Input, Runbook } from "../schema.ts";
 import { valueTypeOf } from "../scope.ts";
 import { allIncludes, ownSteps } from "../steps.ts";

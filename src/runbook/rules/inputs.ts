@@ -84,8 +84,8 @@ function patternProblem(spec: ValueSpec): string | undefined {
     : "the default does not match the pattern";
 }
 
-/** An input or an answer, with its place in the file. */
-type PlacedSpec = {
+/** An input or an answer, with its position in the file. */
+type PositionedSpec = {
   readonly spec: ValueSpec;
   readonly path: DocumentPath;
   /** The texts that say what is asked for: the name, the description, the question. */
@@ -93,14 +93,14 @@ type PlacedSpec = {
 };
 
 /** Lists the inputs of a runbook and the answers of its `ask` steps. */
-export function valueSpecs({ inputs }: Runbook, compilations: readonly StepCompilation[]): readonly PlacedSpec[] {
+export function valueSpecs({ inputs }: Runbook, compilations: readonly StepCompilation[]): readonly PositionedSpec[] {
   return [
-    ...Object.entries(inputs).map(([name, spec]): PlacedSpec => {
+    ...Object.entries(inputs).map(([name, spec]): PositionedSpec => {
       const path = ["inputs", name];
       const described = { path: [...path, "description"], on: "value", text: spec.description ?? "" } as const;
       return { spec, path, asks: [{ path, on: "key", text: name }, described] };
     }),
-    ...compilations.flatMap(({ step, at }): PlacedSpec[] => {
+    ...compilations.flatMap(({ step, at }): PositionedSpec[] => {
       if (!("ask" in step)) return [];
       const asks = [
         { path: [...at, "id"], on: "value", text: step.id },

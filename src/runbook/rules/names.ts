@@ -19,8 +19,8 @@ export const duplicateStepId: Rule = {
 };
 
 function nameOf({ at, loops }: StepCompilation): string {
-  const place = loops.at(-1) === undefined ? "" : ` of "${loops.at(-1)?.id}"`;
-  return `step ${Number(at.at(-1)) + 1}${place}`;
+  const inLoop = loops.at(-1) === undefined ? "" : ` of "${loops.at(-1)?.id}"`;
+  return `step ${Number(at.at(-1)) + 1}${inLoop}`;
 }
 
 export const reservedName: Rule = {
@@ -73,12 +73,12 @@ export const nameHides: Rule = {
   *check({ runbook, compilations }) {
     const loops = compilations.flatMap(({ step }) => ("forEach" in step ? [step] : []));
     for (const name of Object.keys(runbook.names ?? {})) {
-      const place = { path: ["names", name], on: "key" } as const;
+      const position = { path: ["names", name], on: "key" } as const;
       const loop = loops.find(({ as }) => as === name);
       if (RESERVED_NAMES.has(name) || TYPE_NAMES.has(name) || TAKEN.includes(name) || name === CLOCK)
-        yield { ...place, message: reserved(name) };
+        yield { ...position, message: reserved(name) };
       else if (loop !== undefined)
-        yield { ...place, message: `"${name}" is the item of the loop "${loop.id}"; choose another name` };
+        yield { ...position, message: `"${name}" is the item of the loop "${loop.id}"; choose another name` };
     }
   },
 };
@@ -88,7 +88,7 @@ export const unusedName: Rule = {
   name: "unused-name",
   summary: "No expression uses one of the `names`.",
   *check({ runbook: { names = {} }, compilations, gives }) {
-    const texts = [...compilations, gives].flatMap(({ places }) => places.map(({ text }) => text));
+    const texts = [...compilations, gives].flatMap(({ positions }) => positions.map(({ text }) => text));
     const used = namesUsedBy(texts, names);
     for (const name of Object.keys(names))
       if (!used.has(name))

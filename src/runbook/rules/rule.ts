@@ -1,7 +1,7 @@
 import type { StepCompilation } from "../compile-step.ts";
 import type { CompiledGives } from "../gives.ts";
 import type { Library } from "../library.ts";
-import type { RunbookProblem } from "../places.ts";
+import type { RunbookProblem } from "../field-compiler.ts";
 import type { Runbook } from "../schema.ts";
 import type { Declarations } from "../scope.ts";
 

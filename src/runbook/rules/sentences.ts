@@ -1,5 +1,5 @@
 import { constantCondition } from "../compiled.ts";
-import type { ListPlace, RunbookProblem } from "../places.ts";
+import type { ListPosition, RunbookProblem } from "../field-compiler.ts";
 import { chainsOf, sentencesOf } from "../text.ts";
 import type { Rule } from "./rule.ts";
 
@@ -27,11 +27,11 @@ export const unreachableSentence: Rule = {
   },
 };
 
-function* needlessConditions({ path, list, chains }: ListPlace): Generator<RunbookProblem> {
+function* needlessConditions({ path, list, chains }: ListPosition): Generator<RunbookProblem> {
   for (const [number, chain] of chainsOf(list).entries()) {
     const above = new Set<string>();
-    for (const [place, { keyword = "", index }] of chain.entries()) {
-      const condition = chains[number]?.[place]?.condition;
+    for (const [position, { keyword = "", index }] of chain.entries()) {
+      const condition = chains[number]?.[position]?.condition;
       if (condition === undefined) continue;
       const at = [...path, index, keyword];
       const constant = constantCondition(condition);

@@ -4,7 +4,7 @@ import type { WrittenText } from "./texts.ts";
 
 type NewText = string | readonly Item[];
 
-/** What takes the place of a string. The items for a command take its place in the list of commands. */
+/** The replacement for a string. The items for a command replace it in the list of commands. */
 export type Replacement = NewText | Readonly<Record<string, NewText>>;
 
 export type Change = { readonly text: WrittenText; readonly to: Replacement };

@@ -20,7 +20,7 @@ export function toSentences(text: readonly Piece[]): string | readonly Item[] | 
   return items?.length === 1 && typeof only === "string" ? only : items;
 }
 
-/** The items that take the place of one command. Undefined if it has too many versions. */
+/** The items that replace one command. Undefined if it has too many versions. */
 export function toCommands(command: readonly Piece[]): readonly Item[] | undefined {
   return unlessTooMany(() => chainsOf(command, AS_COMMAND, { splits: 0 }))?.flatMap((chain) => itemsOf(chain, "run"));
 }

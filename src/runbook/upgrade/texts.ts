@@ -1,5 +1,5 @@
 import { isMap, isScalar, isSeq, LineCounter, parseDocument, type Scalar, type YAMLMap, type YAMLSeq } from "yaml";
-import { placeOf, type DocumentPath, type Place } from "../../lib/document/positions.ts";
+import { positionAt, type DocumentPath, type SourcePosition } from "../../lib/document/positions.ts";
 import type { Finding } from "../../lib/finding.ts";
 import { splitTemplate } from "../expression/split-template.ts";
 import { parseTree, visitTree } from "../expression/syntax-tree.ts";
@@ -7,7 +7,7 @@ import type { ParsedRunbook } from "../parse.ts";
 import type { Surroundings } from "./pieces.ts";
 
 /** A string of a runbook that people read, with `? :` in it. */
-export type WrittenText = Place & {
+export type WrittenText = SourcePosition & {
   /** `text` may become a list of sentences, and `command` several commands. A `sentence` is in such a list already. */
   readonly kind: "text" | "command" | "title" | "sentence";
   readonly conditions: number;
@@ -48,8 +48,8 @@ export function textsWithConditions(source: string): readonly WrittenText[] {
       const conditions = kind === undefined ? 0 : countConditions(scalar.value);
       if (kind === undefined || conditions === 0) return [];
       const expect = path.join(".") === "shows" ? expectOf(step) : undefined;
-      const place = placeOf(lines, (found.key ?? scalar).range?.[0] ?? 0);
-      return [{ ...found, ...place, kind, conditions, path: [...at, ...path], scalar, expect, around }];
+      const position = positionAt(lines, (found.key ?? scalar).range?.[0] ?? 0);
+      return [{ ...found, ...position, kind, conditions, path: [...at, ...path], scalar, expect, around }];
     });
   });
 }
@@ -92,9 +92,9 @@ function mayNeedHint(value: unknown): boolean {
   return typeof value === "object" && value !== null && Object.values(value).some(mayNeedHint);
 }
 
-type PlacedStep = { readonly step: YAMLMap; readonly at: DocumentPath };
+type PositionedStep = { readonly step: YAMLMap; readonly at: DocumentPath };
 
-function stepsIn(list: unknown, at: DocumentPath): readonly PlacedStep[] {
+function stepsIn(list: unknown, at: DocumentPath): readonly PositionedStep[] {
   if (!isSeq(list)) return [];
   return list.items.flatMap((step, index) =>
     isMap(step) ? [{ step, at: [...at, index] }, ...stepsIn(step.get("steps"), [...at, index, "steps"])] : [],

@@ -49,7 +49,7 @@ function plan(
   return { changes, left };
 }
 
-/** How many items may take the place of a command, after the earlier changes to its list. */
+/** How many items may replace a command, after the earlier changes to its list. */
 function roomFor({ list }: WrittenText, changes: readonly Change[]): number {
   const added = changes.flatMap(({ text, to }) => (text.list === list ? [to].flat().slice(1) : []));
   return MAX_COMMANDS - (list?.items.length ?? 0) - added.length + 1;

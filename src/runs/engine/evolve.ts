@@ -210,9 +210,9 @@ function phaseFields<E extends { readonly at: Timestamp; readonly type: string }
 
 function withStep(run: OpenRun, id: string, change: (step: StepRecord) => StepRecord, own: Own): OpenRun {
   const steps = ownArray(run.steps, own);
-  const place = steps.findIndex((step) => step.id === id);
-  const step = steps[place];
-  if (step !== undefined) steps[place] = change(step);
+  const position = steps.findIndex((step) => step.id === id);
+  const step = steps[position];
+  if (step !== undefined) steps[position] = change(step);
   return { ...run, steps };
 }
 
@@ -257,8 +257,8 @@ function blockBegun(run: OpenRun, path: string, block: Block, own: Own): OpenRun
     pending(each, stepOf(begun, each), scopeAt(begun, each)),
   );
   const steps = ownArray(run.steps, own);
-  const place = steps.findIndex((step) => step.id === path);
-  if (place !== -1) steps.splice(place + 1, 0, ...inside);
+  const position = steps.findIndex((step) => step.id === path);
+  if (position !== -1) steps.splice(position + 1, 0, ...inside);
   return inPhase({ ...begun, steps }, { name: "between" });
 }
 

@@ -28,29 +28,29 @@ export function numbered(steps: readonly Step[], prefix: string): readonly Numbe
 }
 
 /** Where an expression stands: in which runbook, and which steps it may read there. */
-export type Place = RunbookWithIncludes & { readonly visible: readonly NumberedStep[] };
+export type FlowPosition = RunbookWithIncludes & { readonly visible: readonly NumberedStep[] };
 
 /** Names what expressions read by the numbers of the steps, and the author's own `names` as they are. */
-export function vocabularyAt(place: Place): Vocabulary {
+export function vocabularyAt(position: FlowPosition): Vocabulary {
   return {
-    expand: (chain) => expand(chain, place.runbook),
+    expand: (chain) => expand(chain, position.runbook),
     value: (written) => {
-      const chain = expand(written, place.runbook);
-      const read = readStep(chain, place);
+      const chain = expand(written, position.runbook);
+      const read = readStep(chain, position);
       if (read !== undefined) return describeRead(read, written);
       const [root, ...rest] = chain;
       if (root === "inputs") return `the input \`${rest.join(".")}\``;
       return `\`${(root === "result" && rest.length > 0 ? rest : chain).join(".")}\``;
     },
     ran: (chain, holds) => {
-      const read = readStep(chain, place);
+      const read = readStep(chain, position);
       if (read === undefined || read.field.length > 0) return undefined;
       // A step that fails leaves no result either, and with `continue` the run goes on by itself.
       const [yes, no] = read.step.onFailure === "continue" ? ["succeeded", "did not succeed"] : ["ran", "did not run"];
       return `step ${read.number} ${holds ? yes : no}`;
     },
     equals: (chain, constant, holds) => {
-      const read = readStep(chain, place);
+      const read = readStep(chain, position);
       if (typeof constant === "string") return describeProblem(read?.field ?? chain.slice(1), constant, holds, read);
       return read !== undefined && isAnswer(read)
         ? `the answer in step ${read.number} is ${constant ? "yes" : "no"}`
@@ -74,7 +74,7 @@ function chainIn(expressions: Readonly<Record<string, string>> | undefined, name
 type StepRead = NumberedStep & { readonly field: Chain };
 
 /** Follows what an include `gives` to the step that read it. */
-function readStep([root, id, ...field]: Chain, { visible, included }: Place): StepRead | undefined {
+function readStep([root, id, ...field]: Chain, { visible, included }: FlowPosition): StepRead | undefined {
   const found = root === "steps" ? visible.find(({ step }) => step.id === id) : undefined;
   if (found === undefined) return undefined;
   const [name = "", ...rest] = field;
@@ -86,13 +86,13 @@ function readStep([root, id, ...field]: Chain, { visible, included }: Place): St
 }
 
 /** Lists the outputs that a step's conditions read, each with the sentence of its check or action. */
-export function meaningsIn(step: Step, place: Place, { checks, actions }: Summaries): readonly string[] {
-  const { value } = vocabularyAt(place);
+export function meaningsIn(step: Step, position: FlowPosition, { checks, actions }: Summaries): readonly string[] {
+  const { value } = vocabularyAt(position);
   const meanings = conditionsOf(step)
     .flatMap((condition) => references(condition))
     .flatMap(({ path }) => {
-      const chain = expand(path, place.runbook);
-      const read = chain[0] === "result" ? { step, field: chain.slice(1) } : readStep(chain, place);
+      const chain = expand(path, position.runbook);
+      const read = chain[0] === "result" ? { step, field: chain.slice(1) } : readStep(chain, position);
       const [name, ...deeper] = read?.field ?? [];
       const called = read === undefined ? undefined : calledBy(read.step)?.name;
       if (called === undefined || name === undefined || deeper.length > 0) return [];
@@ -103,7 +103,7 @@ export function meaningsIn(step: Step, place: Place, { checks, actions }: Summar
 }
 
 /** Says for which steps the check of a `stop` holds. */
-export function describeStop(step: Step, { visible }: Place): readonly string[] {
+export function describeStop(step: Step, { visible }: FlowPosition): readonly string[] {
   const { stops } = marksOf(step);
   const last = visible.find((each) => each.step.id === stops?.steps.at(-1));
   return last === undefined ? [] : [`It is repeated until step ${last.number} has ended, also while a step waits.`];

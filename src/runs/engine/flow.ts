@@ -24,7 +24,7 @@ import {
   numbered,
   vocabularyAt,
   type NumberedStep,
-  type Place,
+  type FlowPosition,
   type Summaries,
 } from "./flow-text.ts";
 import { describeValidAnswers } from "./view.ts";
@@ -163,7 +163,7 @@ function describeAbort({ runbook: { onCancel } }: RunbookWithIncludes, all: read
   return `${undone}These steps still run, for ${formatDuration(onCancel.timeout)} at most; then the run ends as aborted.`;
 }
 
-type Context = Place & {
+type Context = FlowPosition & {
   readonly summaries: Summaries;
   readonly inputs: Inputs;
   readonly site: Site | undefined;

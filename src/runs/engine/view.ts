@@ -335,11 +335,11 @@ export function stepDepth(path: string): number {
 }
 
 /** Names the enclosing blocks: `rolling, round 3` for `rolling[2].restart`. Undefined for a top-level step. */
-export function stepPlace(path: string): string | undefined {
+export function stepPosition(path: string): string | undefined {
   const parent = parentOf(path);
   if (parent === undefined) return undefined;
   if (parent.path === CANCEL) return "on abort";
-  const outer = stepPlace(parent.path);
+  const outer = stepPosition(parent.path);
   const own = ownId(parent.path);
   const here = parent.round === undefined ? own : `${own}, round ${parent.round + 1}`;
   return outer === undefined ? here : `${outer}, ${here}`;

@@ -243,7 +243,7 @@ export function resolveInputs(
   }
   const values: Values = Object.fromEntries(inputs);
   const cluster = clusterOf(runbook, values);
-  problems.push(...placeProblems(runbook, values, { clusters, cluster }));
+  problems.push(...targetProblems(runbook, values, { clusters, cluster }));
   if (problems.length > 0 || cluster === undefined)
     return { ok: false, why: problems.join("; ") || "the runbook has no input of type cluster" };
   return { ok: true, cluster, inputs: values };
@@ -264,7 +264,7 @@ function clusterOf(runbook: Runbook, inputs: Values): string | undefined {
   return typeof value === "string" ? value : undefined;
 }
 
-function placeProblems(
+function targetProblems(
   runbook: Runbook,
   inputs: Values,
   { clusters, cluster }: { readonly clusters: KnownClusters; readonly cluster: string | undefined },

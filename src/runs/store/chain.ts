@@ -44,7 +44,7 @@ export function extendChain(runId: string, from: ChainHead, texts: readonly stri
 export function firstBreak(runId: string, entries: readonly ChainEntry[], head: ChainHead): number | undefined {
   let previous = CHAIN_START;
   for (const [index, entry] of entries.entries()) {
-    // The hash covers the sequence, so this also finds an event in the wrong place.
+    // The hash covers the sequence, so this also finds an event in the wrong position.
     if (entry.hash !== chainHash(previous, runId, entry)) return index + 1;
     previous = entry.hash;
   }

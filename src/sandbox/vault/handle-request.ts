@@ -34,9 +34,9 @@ const ROUTES: readonly Route[] = [
 const HELP: Route = { method: "GET", path: "*", needs: [], onStandby: "read", handle: handleHelp };
 
 export function handleRequest(method: string, requested: string, incoming: RouteContext): SimulatedResponse {
-  const place = handleWithoutStorage(requested, incoming) ?? enterNamespace(incoming, requested);
-  if ("statusCode" in place) return place;
-  return handleRoute(incoming.query.has("help") ? [HELP] : ROUTES, method, place.path, { ...incoming, ...place });
+  const target = handleWithoutStorage(requested, incoming) ?? enterNamespace(incoming, requested);
+  if ("statusCode" in target) return target;
+  return handleRoute(incoming.query.has("help") ? [HELP] : ROUTES, method, target.path, { ...incoming, ...target });
 }
 
 /** Checks the seal first, then the token, then which node has to respond, and then calls the route. */

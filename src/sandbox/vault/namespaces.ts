@@ -19,9 +19,9 @@ function lineOf(path: string): readonly string[] {
   return [...path.matchAll(/[^/]\//gu)].map(({ index }) => path.slice(0, index + 2));
 }
 
-type Place = { readonly namespace: string; readonly path: string };
+type NamespacedPath = { readonly namespace: string; readonly path: string };
 
-export function splitNamespace({ system }: ClusterState, whole: string): Place {
+export function splitNamespace({ system }: ClusterState, whole: string): NamespacedPath {
   const namespace = lineOf(whole).findLast((path) => system.namespaces.has(path)) ?? "";
   return { namespace, path: whole.slice(namespace.length) };
 }
@@ -38,18 +38,18 @@ const ROOT_ONLY =
 export function enterNamespace(
   { state, node, namespace: header }: RouteContext,
   requested: string,
-): Place | SimulatedResponse {
+): NamespacedPath | SimulatedResponse {
   const { namespaces } = state.system;
   // Vault's community edition ignores the header.
   if (node.sealed || (state.settings.product === "vault" && namespaces.size === 0))
     return { namespace: "", path: requested };
   const named = header === undefined ? "" : header.replace(/\/*$/u, "/");
   if (named !== "" && !namespaces.has(named)) return errors(404, "namespace not found");
-  const place = splitNamespace(state, named + requested);
-  return place.namespace === "" ? place : (refusalAt(state, place) ?? place);
+  const target = splitNamespace(state, named + requested);
+  return target.namespace === "" ? target : (refusalAt(state, target) ?? target);
 }
 
-function refusalAt({ system }: ClusterState, { namespace, path }: Place): SimulatedResponse | undefined {
+function refusalAt({ system }: ClusterState, { namespace, path }: NamespacedPath): SimulatedResponse | undefined {
   const states = lineOf(namespace).map((each) => system.namespaces.get(each)?.state);
   if (states.includes("sealed")) return errors(503, "namespace is sealed");
   if (states.includes("locked")) return errors(503, "API access to this namespace has been locked by an administrator");

@@ -12,31 +12,31 @@ import { line } from "../render/mrkdwn.ts";
 import { stepTitle } from "../render/run-status.ts";
 import { runText } from "../render/runbook-text.ts";
 import { BLOCKS, readTarget, readValue, VIEWS, writeTarget, writeValue } from "../ids.ts";
-import type { Place } from "../outgoing.ts";
+import type { MessageLocation } from "../outgoing.ts";
 import { inputValue } from "../payloads.ts";
 import { secretRefusal } from "../secrets.ts";
 import { findChoice, refusalOf, type ButtonHandler } from "./button.ts";
 import { chooser } from "./fields.ts";
 import { CLOSED, field, metadataOf, modal, NO_METADATA, openForm, type ModalHandler } from "./form.ts";
 
-export const answerStep: ButtonHandler = async (bot, { value, triggerId, place }) =>
+export const answerStep: ButtonHandler = async (bot, { value, triggerId, location }) =>
   await openForm(bot, { triggerId, title: "Answer" }, async () => {
     const run = await findChoice(bot, value, "answer");
     if (typeof run === "string") return `This question has already been answered, or the run has moved on. ${run}`;
     if (run.phase.name !== "asking") return "This question has already been answered.";
-    return answerModal({ run, phase: run.phase, clusters: bot.clusters, place });
+    return answerModal({ run, phase: run.phase, clusters: bot.clusters, location });
   });
 
 type AnswerForm = {
   readonly run: OpenRun;
   readonly phase: Asking;
   readonly clusters: readonly VaultCluster[];
-  readonly place: Place;
+  readonly location: MessageLocation;
 };
 
 /** Shows a list if the possible answers are known, otherwise a text field. */
-export function answerModal({ run, phase, clusters, place }: AnswerForm): types.ModalView {
-  const metadata = { ...NO_METADATA, runId: run.id, what: writeTarget(stepTarget(run)), ...metadataOf(place) };
+export function answerModal({ run, phase, clusters, location }: AnswerForm): types.ModalView {
+  const metadata = { ...NO_METADATA, runId: run.id, what: writeTarget(stepTarget(run)), ...metadataOf(location) };
   const question = section(`*${line(stepTitle(run, phase.step))}*\n${runText(run, phase.text, phase.step)}`);
   const phrase = requiredPhrase(run);
   if (phrase !== undefined)

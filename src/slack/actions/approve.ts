@@ -12,7 +12,7 @@ import {
 import { bold, line, time } from "../render/mrkdwn.ts";
 import { stepTitle } from "../render/run-status.ts";
 import { BLOCKS, readValue, VIEWS } from "../ids.ts";
-import type { Place } from "../outgoing.ts";
+import type { MessageLocation } from "../outgoing.ts";
 import { inputValue } from "../payloads.ts";
 import { findGate, refusalOf, type ButtonHandler, type FoundGate } from "./button.ts";
 import {
@@ -40,22 +40,22 @@ export const approveGate: ButtonHandler = async (bot, click) => {
 };
 
 /** Approves a gate that needs a phrase: opens a form in which the approver types the cluster's name. */
-export const confirmGate: ButtonHandler = async (bot, { value, triggerId, place }) =>
+export const confirmGate: ButtonHandler = async (bot, { value, triggerId, location }) =>
   await openForm(bot, { triggerId, title: "Approve" }, async () => {
     const found = await findGate(bot, value);
-    return typeof found === "string" ? found : confirmGateModal({ ...found, place, now: bot.clock.now() });
+    return typeof found === "string" ? found : confirmGateModal({ ...found, location, now: bot.clock.now() });
   });
 
-type ConfirmGateForm = FoundGate & { readonly place: Place; readonly now: Timestamp };
+type ConfirmGateForm = FoundGate & { readonly location: MessageLocation; readonly now: Timestamp };
 
 /** Repeats what the gate's message says, as of now, so that the approver sees it while typing. */
-export function confirmGateModal({ run, gate, place, now }: ConfirmGateForm): types.ModalView {
+export function confirmGateModal({ run, gate, location, now }: ConfirmGateForm): types.ModalView {
   const metadata = {
     ...NO_METADATA,
     runId: run.id,
     what: gate.id,
     plan: writePlan(gate.planHash),
-    ...metadataOf(place),
+    ...metadataOf(location),
   };
   return modal(VIEWS.confirmGate, { title: "Approve", submit: "Approve" }, metadata, [
     section(

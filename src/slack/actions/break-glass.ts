@@ -4,7 +4,7 @@ import { describeRequest, planBlocks } from "../render/gate.ts";
 import { line } from "../render/mrkdwn.ts";
 import { stepTitle } from "../render/run-status.ts";
 import { BLOCKS, VIEWS } from "../ids.ts";
-import type { Place } from "../outgoing.ts";
+import type { MessageLocation } from "../outgoing.ts";
 import { inputValue } from "../payloads.ts";
 import { findGate, type ButtonHandler, type FoundGate } from "./button.ts";
 import {
@@ -20,15 +20,15 @@ import {
 } from "./form.ts";
 
 /** Lets one person bypass a gate, with a reason and the cluster's name. The run service decides whether they may. */
-export const breakGlass: ButtonHandler = async (bot, { value, triggerId, place }) =>
+export const breakGlass: ButtonHandler = async (bot, { value, triggerId, location }) =>
   await openForm(bot, { triggerId, title: "Break-glass" }, async () => {
     const found = await findGate(bot, value);
-    return typeof found === "string" ? found : breakGlassModal(found, place);
+    return typeof found === "string" ? found : breakGlassModal(found, location);
   });
 
-export function breakGlassModal({ run, gate }: FoundGate, place: Place): types.ModalView {
+export function breakGlassModal({ run, gate }: FoundGate, location: MessageLocation): types.ModalView {
   const { plan, planHash } = gate;
-  const metadata = { ...NO_METADATA, runId: run.id, what: gate.id, plan: writePlan(planHash), ...metadataOf(place) };
+  const metadata = { ...NO_METADATA, runId: run.id, what: gate.id, plan: writePlan(planHash), ...metadataOf(location) };
   const people = gate.approvals === 1 ? "another person" : `${gate.approvals} people`;
   return modal(VIEWS.breakGlass, { title: "Break-glass", submit: "Bypass the gate" }, metadata, [
     section(

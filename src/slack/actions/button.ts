@@ -8,7 +8,7 @@ import { gateClosed } from "../render/gate.ts";
 import { escape } from "../render/mrkdwn.ts";
 import { describeRunStatus } from "../render/run-status.ts";
 import { readTarget, readValue } from "../ids.ts";
-import type { Place } from "../outgoing.ts";
+import type { MessageLocation } from "../outgoing.ts";
 import type { OpenForm } from "../payloads.ts";
 
 /** A pressed button or a chosen option. */
@@ -24,7 +24,7 @@ export type Click = {
   readonly form?: OpenForm;
   readonly triggerId: string;
   /** Where to reply to the person. */
-  readonly place: Place;
+  readonly location: MessageLocation;
 };
 
 /** Returns a message (mrkdwn) for that person only, or undefined if the visible change is enough feedback. */

@@ -35,10 +35,10 @@ export const deleteMessage: ButtonHandler = async (bot, { identify, slackId, val
   return "The message is deleted. You still need to rotate the secret: it may have been read or exported.";
 };
 
-/** The place and author of a message with a secret. Its text is NEVER stored. */
+/** The location and author of a message with a secret. Its text is NEVER stored. */
 type Pasted = { readonly channel: string; readonly ts: string; readonly author: string };
 
-/** Stores the message's place, so that its author can have it deleted. Returns the opaque value for the button. */
+/** Stores the message's location, so that its author can have it deleted. Returns the opaque value for the button. */
 export async function rememberPasted(messages: MessageStore, { channel, ts, author }: Pasted): Promise<string> {
   const id = (await sha256(`${channel}:${ts}`)).slice(0, 16);
   await messages.put({ key: keyOf(id), channel, ts, digest: `by:${author}` });

@@ -10,7 +10,7 @@ import { section, type Block } from "../render/content.ts";
 import { line } from "../render/mrkdwn.ts";
 import { describeRunStatus, stepTitle } from "../render/run-status.ts";
 import { ACTIONS, BLOCKS } from "../ids.ts";
-import type { OpenedView, Place } from "../outgoing.ts";
+import type { OpenedView, MessageLocation } from "../outgoing.ts";
 import { inputValue, type SubmitBody } from "../payloads.ts";
 import { sortSlackError } from "../web-client.ts";
 
@@ -169,12 +169,14 @@ export function readMetadata(text: string): FormMetadata | undefined {
   }
 }
 
-export function placeOf(metadata: FormMetadata): Place {
+export function locationOf(metadata: FormMetadata): MessageLocation {
   return { channel: metadata.channel, threadTs: metadata.thread };
 }
 
-export function metadataOf(place: Place): Pick<FormMetadata, "channel" | "thread"> {
-  return place.threadTs === undefined ? { channel: place.channel } : { channel: place.channel, thread: place.threadTs };
+export function metadataOf(location: MessageLocation): Pick<FormMetadata, "channel" | "thread"> {
+  return location.threadTs === undefined
+    ? { channel: location.channel }
+    : { channel: location.channel, thread: location.threadTs };
 }
 
 /** The prefix keeps the hash from being redacted: a bare SHA-256 looks like a key share. */
@@ -213,7 +215,7 @@ type ReasonQuestion = {
   readonly run: OpenRun;
   /** The id of the step or gate; empty if the question is about the whole run. */
   readonly what: string;
-  readonly place: Place;
+  readonly location: MessageLocation;
 };
 
 /** Asks for a reason, below the run's current state. */
@@ -223,11 +225,11 @@ export function reasonModal({
   ask,
   run,
   what,
-  place,
+  location,
   consequence,
 }: ReasonQuestion): types.ModalView {
   const step = "step" in run.phase ? `*${line(stepTitle(run, run.phase.step))}*\n` : "";
-  return modal(callbackId, { title, submit: title }, { ...NO_METADATA, runId: run.id, what, ...metadataOf(place) }, [
+  return modal(callbackId, { title, submit: title }, { ...NO_METADATA, runId: run.id, what, ...metadataOf(location) }, [
     section(`${line(run.runbook.title)} on ${line(run.cluster)}\n${step}${describeRunStatus(run)}`),
     ...(consequence === undefined ? [] : [section(line(consequence, 1000))]),
     field(BLOCKS.reason, ask, {

@@ -79,9 +79,13 @@ function whyNone(bot: Bot, group: AlertGroup): string {
   return broken ?? "No runbook matches this alert. `/vault runbook` lists what can be started.";
 }
 
-function formOf({ clusters }: Bot, { value, place }: Click, { runbook, digest, inputs, choices }: Offer): StartRunForm {
+function formOf(
+  { clusters }: Bot,
+  { value, location }: Click,
+  { runbook, digest, inputs, choices }: Offer,
+): StartRunForm {
   const alertGroup = value.split(":").slice(0, 2).join(":");
-  return { runbook, inputs, choices, clusters, place, alertGroup, digest };
+  return { runbook, inputs, choices, clusters, location, alertGroup, digest };
 }
 
 /** Returns a message if the start was refused or such a run is already open. */

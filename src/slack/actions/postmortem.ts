@@ -4,7 +4,7 @@ import { readValue } from "../ids.ts";
 import { needsRole, type ButtonHandler } from "./button.ts";
 
 /** Uploads the draft into the run's thread. Each press makes a new one, because Prometheus may know more by then. */
-export const draftPostmortem: ButtonHandler = async (bot, { identify, value, place }) => {
+export const draftPostmortem: ButtonHandler = async (bot, { identify, value, location }) => {
   const { name, role } = await identify();
   if (!covers(role, "viewer")) {
     bot.observer.refused("role");
@@ -16,7 +16,7 @@ export const draftPostmortem: ButtonHandler = async (bot, { identify, value, pla
   const file = `${runId}-postmortem.md`;
   await bot.outgoing.upload(
     { name: file, title: file, bytes: new TextEncoder().encode(text), snippetType: "markdown" },
-    { place, comment: `The draft of the post-mortem of ${code(runId)}, which ${line(name, 80)} asked for` },
+    { location, comment: `The draft of the post-mortem of ${code(runId)}, which ${line(name, 80)} asked for` },
   );
   return undefined;
 };

@@ -55,10 +55,10 @@ export const showHelp = aboutRun({ title: "Not working?", role: "viewer", verb: 
 /** Shows where the other run stands before it is aborted. The reason is posted in its thread and in the channel. */
 export const stopBlocker = aboutRun(
   { title: "Stop the other run", role: "responder", verb: "abort runs" },
-  async (bot, run, { value, place }) => {
+  async (bot, run, { value, location }) => {
     const other = (await bot.runs.get(readValue(value).what))?.run;
     if (other?.status !== "open" || !other.locked || run.status !== "open") return "That run is no longer in the way.";
-    const metadata = { ...NO_METADATA, runId: other.id, ...metadataOf(place) };
+    const metadata = { ...NO_METADATA, runId: other.id, ...metadataOf(location) };
     return modal(VIEWS.abort, { title: "Stop the other run", submit: "Stop it" }, metadata, [
       section(
         `*${line(other.runbook.title)}*, started ${time(other.startedAt)}; in charge: ${bold(other.assignee.name)}\n${describeRunStatus(other)}`,
@@ -74,14 +74,14 @@ export const stopBlocker = aboutRun(
 /** Opens the form of an offered runbook, for the same cluster. After a dry run or a drill it proposes the same. */
 export const followUp = aboutRun(
   { title: START_TITLE, role: "responder", verb: "start a runbook" },
-  (bot, run, { value, place }) => {
+  (bot, run, { value, location }) => {
     const found = bot.catalog().get(readValue(value).what);
     if (found === undefined) return "This runbook is gone. `/vault runbook` lists what can be started.";
     const { runbook, digest } = found;
     const clusterInputs = Object.entries(runbook.inputs).filter(([, { type }]) => type === "cluster");
     const inputs = Object.fromEntries(clusterInputs.map(([name]) => [name, run.cluster]));
     const how = { dryRun: run.dryRun, drill: run.drill };
-    return startRunModal({ runbook, digest, inputs, how, clusters: bot.clusters, place, alertGroup: undefined });
+    return startRunModal({ runbook, digest, inputs, how, clusters: bot.clusters, location, alertGroup: undefined });
   },
 );
 

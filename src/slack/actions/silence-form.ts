@@ -6,7 +6,7 @@ import type { Bot } from "../bot.ts";
 import { context, section, type Block } from "../render/content.ts";
 import { code, escape } from "../render/mrkdwn.ts";
 import { ACTIONS, BLOCKS, VIEWS } from "../ids.ts";
-import type { Place } from "../outgoing.ts";
+import type { MessageLocation } from "../outgoing.ts";
 import { choicesForGroup, choicesForCommand, type Choices, type Field } from "../silences/choices.ts";
 import type { ButtonHandler } from "./button.ts";
 import { optionOf } from "./fields.ts";
@@ -23,16 +23,19 @@ export function silenceRefusal({ observer }: Pick<Bot, "observer">, actor: Actor
 }
 
 /** The form's origin: a card (`alert:<short id>`), or the arguments of a command. */
-type Opening = { readonly place: Place; readonly alert?: string; readonly words?: readonly string[] };
+type Opening = { readonly location: MessageLocation; readonly alert?: string; readonly words?: readonly string[] };
 
 /** The button of a card carries its group; that of the list carries `new`. */
 export const openSilence: ButtonHandler = async (bot, click) =>
-  await openSilenceForm(bot, click, { place: click.place, alert: click.value.startsWith("alert:") ? click.value : "" });
+  await openSilenceForm(bot, click, {
+    location: click.location,
+    alert: click.value.startsWith("alert:") ? click.value : "",
+  });
 
 export async function openSilenceForm(
   bot: Bot,
   { triggerId, slackId }: FormRequester,
-  { place, alert = "", words = [] }: Opening,
+  { location, alert = "", words = [] }: Opening,
 ): Promise<string | undefined> {
   const { silencer } = bot;
   if (silencer === undefined) return NOT_CONFIGURED;
@@ -40,7 +43,7 @@ export async function openSilenceForm(
     const refusal = silenceRefusal(bot, await bot.identify(slackId), "silence alerts");
     if (refusal !== undefined) return escape(refusal);
     const inputs = Object.fromEntries(words.entries());
-    const metadata = { ...NO_METADATA, alert, inputs, ...metadataOf(place) };
+    const metadata = { ...NO_METADATA, alert, inputs, ...metadataOf(location) };
     const choices = await readChoices({ ...bot, silencer }, metadata);
     return typeof choices === "string" ? choices : silenceModal(choices, metadata, silencer.maxMs);
   });
@@ -62,7 +65,7 @@ export async function readChoices(
 const TITLE = "Silence alerts";
 
 function silenceModal(choices: Choices, metadata: FormMetadata, maxMs: number): types.ModalView {
-  const { alert, place, duration, unseen } = choices;
+  const { alert, scope, duration, unseen } = choices;
   return modal(VIEWS.silence, { title: TITLE, submit: "Silence" }, metadata, [
     section(
       ":no_bell: Alertmanager will send these alerts nowhere, *not even to the pager*. That includes those that begin during the silence.",
@@ -71,7 +74,7 @@ function silenceModal(choices: Choices, metadata: FormMetadata, maxMs: number): 
     ...(unseen === undefined
       ? []
       : [context(`:warning: sealwatch has never seen ${code(unseen)}; check its spelling.`)]),
-    select(BLOCKS.silencePlace, "Where", place),
+    select(BLOCKS.silencePlace, "Where", scope),
     select(BLOCKS.silenceDuration, `For how long (at most ${formatDuration(maxMs)})`, duration),
     field(BLOCKS.reason, "Why", { hint: "The channel and Alertmanager show it with your name." }),
   ]);

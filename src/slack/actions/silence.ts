@@ -41,13 +41,13 @@ function readForm(
     options.find(({ label }) => optionOf(label).value === inputValue(body, blockId));
   const alert = chosen(BLOCKS.silenceAlert, choices.alert);
   if (alert === undefined) return { errors: { [BLOCKS.silenceAlert]: CHANGED } };
-  const place = chosen(BLOCKS.silencePlace, choices.place);
-  if (place === undefined) return { errors: { [BLOCKS.silencePlace]: CHANGED } };
+  const scope = chosen(BLOCKS.silencePlace, choices.scope);
+  if (scope === undefined) return { errors: { [BLOCKS.silencePlace]: CHANGED } };
   const duration = chosen(BLOCKS.silenceDuration, choices.duration);
   if (duration === undefined) return { errors: { [BLOCKS.silenceDuration]: "This is longer than is allowed now." } };
   const comment = inputValue(body, BLOCKS.reason);
   if (comment === undefined) return { errors: { [BLOCKS.reason]: "Give a reason: others will ask." } };
-  return { matchers: [...alert.matchers, ...place.matchers], milliseconds: duration.milliseconds, comment };
+  return { matchers: [...alert.matchers, ...scope.matchers], milliseconds: duration.milliseconds, comment };
 }
 
 /** A silence with the same matchers that covers this much of the wanted time makes a second one needless. */

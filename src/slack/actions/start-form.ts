@@ -8,7 +8,7 @@ import { context, section, type Block } from "../render/content.ts";
 import { clean, code, cut, escape } from "../render/mrkdwn.ts";
 import { headerText } from "../render/runbook-text.ts";
 import { ACTIONS, BLOCKS, VIEWS } from "../ids.ts";
-import type { Place } from "../outgoing.ts";
+import type { MessageLocation } from "../outgoing.ts";
 import { inputValue, type Filled } from "../payloads.ts";
 import { namedBy, runField, type Group } from "./fields.ts";
 import { metadataOf, modal, NO_METADATA, writePlan, type FormMetadata } from "./form.ts";
@@ -26,7 +26,7 @@ export type StartRunForm = {
   /** Inputs on which the alerts of the group disagree. */
   readonly choices?: Choices | undefined;
   readonly clusters: readonly VaultCluster[];
-  readonly place: Place;
+  readonly location: MessageLocation;
   readonly alertGroup: string | undefined;
   readonly how?: StartHow;
   /** Digest of the runbook's text. The start is refused if the runbook has changed since the form was opened. */
@@ -44,7 +44,7 @@ const MOST_NAMED = 10;
 
 /** Shows what the runbook is about, the settled inputs, and a field for every other input. */
 export function startRunModal(form: StartRunForm): types.ModalView {
-  const { runbook, clusters, choices, place, alertGroup, digest } = form;
+  const { runbook, clusters, choices, location, alertGroup, digest } = form;
   const fits = JSON.stringify(clean(form.inputs)).length <= LONGEST_INPUTS;
   const inputs = fits ? form.inputs : {};
   const filled = { ...(fits ? {} : form.inputs), ...form.filled };
@@ -55,7 +55,7 @@ export function startRunModal(form: StartRunForm): types.ModalView {
     inputs: { ...inputs },
     alert: alertGroup ?? "",
     ...form.how,
-    ...metadataOf(place),
+    ...metadataOf(location),
   };
   return modal(VIEWS.startRun, { title: START_TITLE, submit: "Start" }, metadata, [
     ...introBlocks(runbook, inputs),

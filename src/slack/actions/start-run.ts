@@ -16,7 +16,7 @@ import { readPrefill } from "../render/start-button.ts";
 import { BLOCKS } from "../ids.ts";
 import { secretRefusal } from "../secrets.ts";
 import { needsRole, type ButtonHandler } from "./button.ts";
-import { openForm, placeOf, readMetadata, type ModalHandler, type FormMetadata, type Outcome } from "./form.ts";
+import { openForm, locationOf, readMetadata, type ModalHandler, type FormMetadata, type Outcome } from "./form.ts";
 import { readChoices, type Inputs } from "./inputs.ts";
 import {
   chosenClusters,
@@ -32,7 +32,7 @@ import {
 } from "./start-form.ts";
 
 /** Opens the form of a chosen runbook. It never starts the run directly, because the choice may be a slip. */
-export const pickRunbook: ButtonHandler = async (bot, { value, triggerId, slackId, place }) => {
+export const pickRunbook: ButtonHandler = async (bot, { value, triggerId, slackId, location }) => {
   const { id, inputs: filled, how } = readPrefill(value);
   const found = bot.catalog().get(id);
   if (found === undefined) {
@@ -41,7 +41,7 @@ export const pickRunbook: ButtonHandler = async (bot, { value, triggerId, slackI
     return `The runbook ${code(id, 80)} is gone. \`/vault runbook\` lists what can be started.`;
   }
   const { runbook, digest } = found;
-  const form = { runbook, digest, inputs: {}, filled, how, clusters: bot.clusters, place, alertGroup: undefined };
+  const form = { runbook, digest, inputs: {}, filled, how, clusters: bot.clusters, location, alertGroup: undefined };
   return await openStartForm(bot, { triggerId, slackId }, form);
 };
 
@@ -95,7 +95,7 @@ export const changeCluster: ButtonHandler = async (bot, { form }) => {
     filled,
     choices: group === undefined ? undefined : await readChoices(bot, group, metadata.runbook),
     clusters: bot.clusters,
-    place: placeOf(metadata),
+    location: locationOf(metadata),
     alertGroup: metadata.alert === "" ? undefined : metadata.alert,
     how: readHow({ view: form }, metadata),
     digest: readDigest(metadata),
@@ -125,7 +125,7 @@ export const submitStartRun: ModalHandler = async (bot, { actor, body, metadata 
     ...(how.drill && { drill: true }),
   });
   if ("already" in outcome) return { say: outcome.already };
-  if (!outcome.ok) return wrong(placeOfRefusal(outcome, formInputs, at), outcome.why);
+  if (!outcome.ok) return wrong(blockIdForRefusal(outcome, formInputs, at), outcome.why);
   return {
     say: describeStartedRun(bot, { runId: outcome.runId, cluster: chosenClusters(found.runbook, inputs)[0], how }),
   };
@@ -149,7 +149,11 @@ function firstField(blocks: readonly { readonly type: string; readonly block_id?
 }
 
 /** A person who lacks the role may still start a dry run, so that error is shown at the checkboxes. */
-function placeOfRefusal(refused: RunResponse & { ok: false }, formInputs: readonly FormInput[], first: string): string {
+function blockIdForRefusal(
+  refused: RunResponse & { ok: false },
+  formInputs: readonly FormInput[],
+  first: string,
+): string {
   return refused.code === "role" ? BLOCKS.runHow : (formInputs[0]?.blockId ?? first);
 }
 

@@ -96,12 +96,12 @@ export const submitAbort = submitReason(({ actor, metadata }, reason) => ({
 }));
 
 function askReason(choice: RunChoice, callbackId: string, title: string, ask: string): ButtonHandler {
-  return async (bot, { value, triggerId, place }) =>
+  return async (bot, { value, triggerId, location }) =>
     await openForm(bot, { triggerId, title }, async () => {
       const run = await findChoice(bot, value, choice);
       if (typeof run === "string") return run;
       const what = choice === "abort" ? "" : writeTarget(stepTarget(run));
       const consequence = choice === "skip" ? skipConsequence(run) : undefined;
-      return reasonModal({ callbackId, title, ask, run, what, place, consequence });
+      return reasonModal({ callbackId, title, ask, run, what, location, consequence });
     });
 }

@@ -126,7 +126,7 @@ function formOf(
     warning: warnings.length === 0 ? undefined : warnings.join(" "),
     how,
     clusters: bot.clusters,
-    place: { channel: bot.channelOf(chosenClusters(found, inputs)[0]), threadTs: undefined },
+    location: { channel: bot.channelOf(chosenClusters(found, inputs)[0]), threadTs: undefined },
     alertGroup: undefined,
   };
 }

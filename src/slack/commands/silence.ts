@@ -17,7 +17,7 @@ export const silence: Subcommand = {
   summary: "alone, the silences in Alertmanager; with more, the form to make one",
   open: false,
   ownForm: async (bot, requester, words) =>
-    await openSilenceForm(bot, requester, { place: { channel: bot.channel, threadTs: undefined }, words }),
+    await openSilenceForm(bot, requester, { location: { channel: bot.channel, threadTs: undefined }, words }),
   handle: async (bot, { actor }) => {
     const { silencer } = bot;
     if (silencer === undefined) return say(NOT_CONFIGURED);

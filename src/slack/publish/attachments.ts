@@ -7,7 +7,7 @@ import type { MessageStore } from "../../runs/runner/ports.ts";
 import type { Block, Content, Wanted } from "../render/content.ts";
 import { clean, code, cut } from "../render/mrkdwn.ts";
 import { KEYS } from "../ids.ts";
-import type { Outgoing, Place } from "../outgoing.ts";
+import type { Outgoing, MessageLocation } from "../outgoing.ts";
 import { createUploads, type Job, type UploadStatus, type Uploads } from "./uploads.ts";
 
 /** A message with the images that are ready. */
@@ -24,9 +24,9 @@ export type Attached = Content & {
  */
 export type Attachments = {
   /** Does not wait for uploads: starts the missing ones in the background. Never throws. */
-  readonly resolve: (wanted: Wanted, place: Place) => Promise<Attached>;
+  readonly resolve: (wanted: Wanted, location: MessageLocation) => Promise<Attached>;
   /** Reports that Slack refused the images, which it may still be processing. Returns when to try again, if at all. */
-  readonly refused: (wanted: Wanted, place: Place) => Promise<number | undefined>;
+  readonly refused: (wanted: Wanted, location: MessageLocation) => Promise<number | undefined>;
 };
 
 export type AttachmentsOptions = {
@@ -46,7 +46,7 @@ const MAX_IMAGE_BYTES = 300_000;
 export function createAttachments(options: AttachmentsOptions): Attachments {
   const uploads = createUploads(options);
   return {
-    resolve: async (wanted, place) => await resolve(options, uploads, wanted, place),
+    resolve: async (wanted, location) => await resolve(options, uploads, wanted, location),
     refused: async (wanted, { channel }) =>
       soonest(
         await Promise.all(
@@ -56,14 +56,19 @@ export function createAttachments(options: AttachmentsOptions): Attachments {
   };
 }
 
-async function resolve(options: AttachmentsOptions, uploads: Uploads, wanted: Wanted, place: Place): Promise<Attached> {
+async function resolve(
+  options: AttachmentsOptions,
+  uploads: Uploads,
+  wanted: Wanted,
+  location: MessageLocation,
+): Promise<Attached> {
   const images = await Promise.all(
     chartsOf(wanted).map(async (chart) => {
-      const status = await uploads.request(await imageJob(options, chart, place));
+      const status = await uploads.request(await imageJob(options, chart, location));
       return { status, blocks: status.kind === "there" ? [imageBlock(chart, status.id)] : [] };
     }),
   );
-  const file = await fileJob(options, wanted, place);
+  const file = await fileJob(options, wanted, location);
   const uploaded = file === undefined ? [] : [await uploads.request(file)];
   return {
     text: wanted.text,
@@ -89,7 +94,11 @@ async function imageKey(chart: Chart): Promise<string> {
   return KEYS.file(await sha256(canonicalJson(chart)));
 }
 
-async function imageJob({ outgoing, renderChart }: AttachmentsOptions, chart: Chart, { channel }: Place): Promise<Job> {
+async function imageJob(
+  { outgoing, renderChart }: AttachmentsOptions,
+  chart: Chart,
+  { channel }: MessageLocation,
+): Promise<Job> {
   return {
     key: await imageKey(chart),
     channel,
@@ -108,23 +117,23 @@ function bounded(bytes: Uint8Array): Uint8Array {
 async function fileJob(
   { outgoing, logger }: AttachmentsOptions,
   { key, file }: Wanted,
-  place: Place,
+  location: MessageLocation,
 ): Promise<Job | undefined> {
   if (file === undefined) return undefined;
-  if (place.threadTs === undefined) {
+  if (location.threadTs === undefined) {
     logger.warn("cannot attach a file to a slack message that is not in a thread", { key });
     return undefined;
   }
   const { name, text } = clean(file);
-  const where = `${place.channel}/${place.threadTs}`;
+  const where = `${location.channel}/${location.threadTs}`;
   return {
     key: KEYS.file(await sha256(canonicalJson([where, name, text]))),
-    channel: place.channel,
+    channel: location.channel,
     shared: true,
     check: async () => await outgoing.whoAmI(),
     prepare: async () => await Promise.resolve(snippet(text)),
     send: async (bytes) =>
-      await outgoing.upload({ name, title: name, bytes, snippetType: "text" }, { place, comment: code(name) }),
+      await outgoing.upload({ name, title: name, bytes, snippetType: "text" }, { location, comment: code(name) }),
   };
 }
 

@@ -7,7 +7,7 @@ import type { Block, Content } from "../render/content.ts";
 import { fitHome, fitMessage, fitView, MAX } from "../render/limits.ts";
 import { clean, cut } from "../render/mrkdwn.ts";
 import { silentObserver, type CallResult, type SlackObserver } from "../observer.ts";
-import type { Outgoing, Place, Upload } from "../outgoing.ts";
+import type { Outgoing, MessageLocation, Upload } from "../outgoing.ts";
 import { createSlackFetch, createWebClient, sortSlackError, type SlackFetch, type SlackRoute } from "../web-client.ts";
 import { createBlockFallback, type WithFallback } from "./block-fallback.ts";
 import { findKeys, metadataOf, type ReadPage } from "./message-keys.ts";
@@ -42,7 +42,7 @@ export function createOutgoing(options: OutgoingOptions): Outgoing {
     ...replyCalls(interactive, counted, fetch, withFallback),
     ...viewCalls({ interactive, background, counted, withFallback }),
     ...fileCalls(background, counted, fetch),
-    findKeys: async (place, since) => await findKeys(pagesOf(background, counted, place), place, since),
+    findKeys: async (location, since) => await findKeys(pagesOf(background, counted, location), location, since),
     deleteAsUser:
       admin &&
       (async (channel, ts) =>
@@ -220,15 +220,15 @@ function fileCalls(client: webApi.WebClient, counted: Counted, fetch: SlackFetch
       );
       const id = ticket.file_id ?? "";
       await counted("files.upload", async () => await send(fetch, ticket.upload_url ?? "", file));
-      const place =
+      const location =
         share === undefined
           ? {}
           : {
-              channel_id: share.place.channel,
+              channel_id: share.location.channel,
               initial_comment: clean(share.comment),
-              ...(share.place.threadTs === undefined ? {} : { thread_ts: share.place.threadTs }),
+              ...(share.location.threadTs === undefined ? {} : { thread_ts: share.location.threadTs }),
             };
-      const done = { files: [{ id, title: clean(file.title) }] as [{ id: string; title: string }], ...place };
+      const done = { files: [{ id, title: clean(file.title) }] as [{ id: string; title: string }], ...location };
       await counted(
         "files.completeUploadExternal",
         async () =>
@@ -253,7 +253,7 @@ async function send(fetch: SlackFetch, address: string, { name, bytes }: Upload)
   throw new FailureError({ reason: "server-error", message, retryable: true });
 }
 
-function pagesOf(client: webApi.WebClient, counted: Counted, { channel, threadTs: ts }: Place): ReadPage {
+function pagesOf(client: webApi.WebClient, counted: Counted, { channel, threadTs: ts }: MessageLocation): ReadPage {
   return async (page) => {
     const args = { channel, include_all_metadata: true, ...page };
     return ts === undefined

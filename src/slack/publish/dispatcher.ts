@@ -57,7 +57,7 @@ type Loop = DispatcherOptions & {
 /** An item of the outbox whose messages may be out of date. */
 type PendingItem = {
   item: OutboxItem;
-  /** When it was first read. Not reset by changes, so that an item that changes all the time keeps its place. */
+  /** When it was first read. Not reset by changes, so that an item that changes all the time keeps its position in the queue. */
   readonly since: Timestamp;
   /** When one of its calls last succeeded. */
   progressAt: Timestamp;

@@ -14,7 +14,7 @@ export async function edit(sender: Sender, { record, wanted, thread }: Editing):
   try {
     const { againMs } = await sendFitting(sender, {
       wanted,
-      place: thread.place,
+      location: thread.location,
       send: async (content) => await outgoing.update(record.channel, record.ts, content),
     });
     await ledger.remember({ ...record, digest: againMs === undefined ? digest : partial(digest) });
@@ -43,7 +43,7 @@ export async function close(sender: Sender, closing: Closing): Promise<void> {
   const { channel, ts } = record;
   try {
     const send = async (form: Content): Promise<void> => await outgoing.update(channel, ts, form);
-    const { againMs } = await sendFitting(sender, { wanted: content, place: thread.place, send });
+    const { againMs } = await sendFitting(sender, { wanted: content, location: thread.location, send });
     const digest = await closedDigest(content);
     await ledger.remember({ ...record, digest: againMs === undefined ? digest : partial(digest) });
     sender.recent.expect(record.key, againMs);
@@ -58,12 +58,13 @@ export async function close(sender: Sender, closing: Closing): Promise<void> {
 
 async function closeUnseen(sender: Sender, { record, content, thread }: Closing): Promise<void> {
   const { outgoing, ledger } = sender;
-  const ts = (await lookUp(sender, [record], thread.place)).get(record.key);
+  const ts = (await lookUp(sender, [record], thread.location)).get(record.key);
   const replaces = isInsteadOf(record);
   if (ts !== undefined) return await ledger.remember({ ...record, ts, digest: replaces ? CLOSED_UNSEEN : "found" });
   if (!replaces) return await ledger.remember({ ...record, digest: CLOSED_UNSEEN });
   // The old message keeps its buttons, which no longer do anything, so the outcome is posted below it.
-  const send = async (form: Content): Promise<string> => await outgoing.post(thread.place, [record.key], form, false);
-  const { response } = await sendFitting(sender, { wanted: content, place: thread.place, send });
+  const send = async (form: Content): Promise<string> =>
+    await outgoing.post(thread.location, [record.key], form, false);
+  const { response } = await sendFitting(sender, { wanted: content, location: thread.location, send });
   await ledger.remember({ ...record, ts: response, digest: await closedDigest(content) });
 }

@@ -4,7 +4,7 @@ import { canonicalJson, type Json } from "../../lib/json.ts";
 import { sha256 } from "../../lib/sha256.ts";
 import type { MessageStore, SentMessage } from "../../runs/runner/ports.ts";
 import type { Content, Wanted } from "../render/content.ts";
-import type { Place } from "../outgoing.ts";
+import type { MessageLocation } from "../outgoing.ts";
 
 export type Records = ReadonlyMap<string, SentMessage>;
 
@@ -15,7 +15,7 @@ export type Ledger = {
   /** Reads one record afresh; what a plan has read may be out of date. */
   readonly get: (key: string) => Promise<SentMessage | undefined>;
   /** Records that a post is about to be made. If this throws, the message MUST NOT be posted: it could appear twice. */
-  readonly begin: (key: string, place: Place, old: SentMessage | undefined) => Promise<void>;
+  readonly begin: (key: string, location: MessageLocation, old: SentMessage | undefined) => Promise<void>;
   /** Keeps the record in memory before storing it, so that this process does not post twice even if the store fails. */
   readonly remember: (message: SentMessage) => Promise<void>;
   /** Records that a message is gone or cannot be edited, so that it is posted again. No-op if it was replaced since. */
@@ -80,10 +80,13 @@ export function isGivenUp({ digest }: SentMessage, ts: string): boolean {
 }
 
 /** Where and when a post with an unknown outcome was begun; undefined if the record does not say. */
-export function postedIn({ channel, digest }: SentMessage): { place: Place; since: Timestamp } | undefined {
+export function postedIn({
+  channel,
+  digest,
+}: SentMessage): { location: MessageLocation; since: Timestamp } | undefined {
   const { since, threadTs } = POSTED.exec(digest)?.groups ?? {};
   if (since === undefined) return undefined;
-  return { place: { channel, threadTs: threadTs === "" ? undefined : threadTs }, since: Number(since) };
+  return { location: { channel, threadTs: threadTs === "" ? undefined : threadTs }, since: Number(since) };
 }
 
 /** The prefix of the digest of a message that still lacks an image or file. */

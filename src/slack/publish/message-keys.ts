@@ -3,7 +3,7 @@ import type { types, webApi } from "@slack/bolt";
 import { z } from "zod";
 import type { Timestamp } from "../../lib/clock.ts";
 import { METADATA_TYPE } from "../ids.ts";
-import type { Place } from "../outgoing.ts";
+import type { MessageLocation } from "../outgoing.ts";
 
 /** A post may combine several of our messages. Slack's metadata accepts lists of objects, but not of strings. */
 export function metadataOf(keys: readonly string[], now: Timestamp): types.MessageMetadata {
@@ -29,9 +29,13 @@ const PAGE = 200;
  * Finds what we have posted since a Unix time by the sender's clock: the newest ts for each key. Older posts do not
  * count, because the card of a pruned alert has the key of its next one.
  */
-export async function findKeys(read: ReadPage, place: Place, since: number): Promise<ReadonlyMap<string, string>> {
+export async function findKeys(
+  read: ReadPage,
+  location: MessageLocation,
+  since: number,
+): Promise<ReadonlyMap<string, string>> {
   const found = new Map<string, string>();
-  for (const { ts = "", metadata } of await candidates(read, place, since)) {
+  for (const { ts = "", metadata } of await candidates(read, location, since)) {
     const payload = metadata?.event_type === METADATA_TYPE ? Payload.safeParse(metadata.event_payload).data : undefined;
     if (payload === undefined || Math.max(Number(ts), payload.sent) < since) continue;
     for (const { key } of "keys" in payload ? payload.keys : [payload])
@@ -41,7 +45,7 @@ export async function findKeys(read: ReadPage, place: Place, since: number): Pro
 }
 
 /** The first page is read without `oldest`, which would hide the post if the sender's clock was ahead of Slack's. */
-async function candidates(read: ReadPage, { threadTs }: Place, since: number): Promise<readonly Message[]> {
+async function candidates(read: ReadPage, { threadTs }: MessageLocation, since: number): Promise<readonly Message[]> {
   const first = await read({ limit: PAGE });
   const messages = [...(first.messages ?? [])];
   const reachesBack = threadTs === undefined && messages.some(({ ts }) => Number(ts) < since);

@@ -132,7 +132,7 @@ function threadOf({ channelOf, match }: AlertPlanner, group: AlertGroup, root: S
   const clusters = named.length > 0 ? named : [match(group)?.inputs["cluster"]];
   const [cluster] = new Set(clusters.map((name) => channelOf(name))).size === 1 ? clusters : [];
   const configured = channelOf(cluster);
-  return { place: { channel: root?.channel ?? configured, threadTs: root?.ts }, root, configured };
+  return { location: { channel: root?.channel ?? configured, threadTs: root?.ts }, root, configured };
 }
 
 /** An edit notifies no one, so an alert that fires again under its old card gets a reply, also sent to the channel. */
@@ -160,7 +160,7 @@ async function readRuns({ runs, groups, sender }: AlertPlanner, key: string): Pr
   return loaded.flatMap((held) => (held === undefined ? [] : [held.run])).toReversed();
 }
 
-/** Worst first. The empty entry is the place of any severity that is not listed. */
+/** Worst first. The empty entry is the position of any severity that is not listed. */
 const SEVERITIES: readonly (readonly string[])[] = [
   ["page", "critical", "emergency"],
   ["error", "high", "major"],

@@ -49,16 +49,16 @@ export async function planRun(planner: RunPlanner, runId: string): Promise<Plan>
   // The alert's card, the root of the thread, must be posted first.
   if (alert?.root === "missing") return { calls: alert.calls, againAt: undefined };
   const rendered = await renderRun({ ...rendering, blocker: await findBlocker(runs, run) }, loaded, records);
-  const place = placing(planner, { run, records, root: alert?.root });
+  const location = placing(planner, { run, records, root: alert?.root });
   const calls = await planMessages(sender, {
     subject: KEYS.run(runId),
     wanted: rendered.messages,
     records,
-    threadOf: place,
+    threadOf: location,
     order: 0,
     rankOf: rankOfRunMessage,
   });
-  const closings = closingCalls(planner, loaded, { wanted: rendered.messages, records, place });
+  const closings = closingCalls(planner, loaded, { wanted: rendered.messages, records, location });
   return { calls: [...(alert?.calls ?? []), ...closings, ...calls], againAt: rendered.againAt };
 }
 
@@ -68,35 +68,38 @@ function rankOfRunMessage({ key, mode, urgent }: Wanted): Rank {
   return urgent === true || mode === "open" ? 0 : 2;
 }
 
-type Placed = {
+type ThreadContext = {
   readonly run: LoadedRun["run"];
   readonly records: Records;
   readonly root: SentMessage | undefined;
 };
 
 /** A run's messages are replies to its alert's card or, without an alert, to its own card. */
-function placing({ channelOf }: RunPlanner, { run, records, root }: Placed): (message: { key: string }) => Thread {
+function placing(
+  { channelOf }: RunPlanner,
+  { run, records, root }: ThreadContext,
+): (message: { key: string }) => Thread {
   const cardKey = KEYS.runCard(run.id);
   const card = records.get(cardKey);
   return ({ key }) => {
     const hangsOn = root ?? (key === cardKey ? undefined : card);
     const configured = channelOf(run.cluster);
     const channel = hangsOn?.channel ?? configured;
-    return { place: { channel, threadTs: hangsOn?.ts }, root: hangsOn, configured };
+    return { location: { channel, threadTs: hangsOn?.ts }, root: hangsOn, configured };
   };
 }
 
 type ClosingContext = {
   readonly wanted: readonly Wanted[];
   readonly records: Records;
-  readonly place: (message: { key: string }) => Thread;
+  readonly location: (message: { key: string }) => Thread;
 };
 
 /** Questions that the run no longer asks lose their buttons. */
 function closingCalls(
   { sender }: RunPlanner,
   { run }: LoadedRun,
-  { wanted, records, place }: ClosingContext,
+  { wanted, records, location }: ClosingContext,
 ): readonly SlackCall[] {
   const keys = new Set(wanted.map(({ key }) => key));
   return [...records.values()].flatMap((record) => {
@@ -116,7 +119,7 @@ function closingCalls(
         rank: isWaiting ? 2 : 0,
         order: 0,
         notBefore: isWaiting ? (sender.recent.expectedAt(record.key) ?? 0) : 0,
-        send: async () => await close(sender, { record, content, thread: place(record) }),
+        send: async () => await close(sender, { record, content, thread: location(record) }),
       },
     ];
   });

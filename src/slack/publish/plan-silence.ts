@@ -17,7 +17,7 @@ export async function planSilenceNotice(
     subject,
     wanted: [{ ...noticeContent(notice), key: KEYS.posted(subject), mode: "once", urgent: true }],
     records: await sender.ledger.records(subject),
-    threadOf: () => ({ place: { channel: channelOf(cluster?.value), threadTs: undefined }, root: undefined }),
+    threadOf: () => ({ location: { channel: channelOf(cluster?.value), threadTs: undefined }, root: undefined }),
     order: 0,
     rankOf: () => 1,
   });

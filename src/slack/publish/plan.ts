@@ -58,8 +58,8 @@ export async function planMessages(sender: Sender, desired: DesiredMessages): Pr
       ? []
       : [postCall(sender, desired, { id: subject, missing: inThread, thread: threadOf(head) })]),
     ...elsewhere.map((message) => {
-      const place = { channel: message.channel ?? "", threadTs: undefined };
-      const thread: Thread = { ...threadOf(message), place, root: undefined };
+      const location = { channel: message.channel ?? "", threadTs: undefined };
+      const thread: Thread = { ...threadOf(message), location, root: undefined };
       return postCall(sender, desired, { id: message.key, missing: [message], thread });
     }),
     ...edits.flat(),
@@ -72,7 +72,7 @@ function postCall(sender: Sender, { rankOf, order }: DesiredMessages, { id, miss
   const batch = batchOf(missing);
   return {
     id: `post:${id}`,
-    lane: postLane(thread.place.channel),
+    lane: postLane(thread.location.channel),
     rank: Math.min(...missing.map(rankOf)) as Rank,
     order,
     notBefore: 0,

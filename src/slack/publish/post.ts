@@ -21,7 +21,7 @@ export async function post(sender: Sender, posting: Posting): Promise<void> {
   if (await findSome(sender, posting, known)) return;
   for (const { key } of batch) ledger.posting.add(key);
   try {
-    for (const [index, { key }] of batch.entries()) await ledger.begin(key, thread.place, known[index]);
+    for (const [index, { key }] of batch.entries()) await ledger.begin(key, thread.location, known[index]);
     // They were known to be absent before this attempt; after it, they may not be.
     for (const { key } of batch) ledger.absent.delete(key);
     const sent = await attempt(sender, posting);
@@ -37,7 +37,7 @@ async function rememberAll(
   { batch, thread }: Posting,
   { response: ts, againMs }: SentForm<string>,
 ): Promise<void> {
-  const { channel } = thread.place;
+  const { channel } = thread.location;
   const digests = await Promise.all(batch.map(digestOf));
   const stored = batch.map(async (wanted, index) => {
     const digest = digests[index] ?? "";
@@ -57,7 +57,7 @@ async function findSome(
 ): Promise<boolean> {
   const { ledger } = sender;
   const doubtful = known.filter((record) => record !== undefined).filter(({ key }) => !ledger.absent.has(key));
-  const found = await lookUp(sender, doubtful, thread.place);
+  const found = await lookUp(sender, doubtful, thread.location);
   for (const record of doubtful) {
     const ts = found.get(record.key);
     if (ts === undefined) continue;
@@ -76,14 +76,14 @@ async function attempt(sender: Sender, { batch, thread }: Posting): Promise<Sent
   const [head] = batch;
   const wanted = batch.length === 1 && head !== undefined ? head : merged(batch);
   const broadcast = head?.broadcast === true;
-  const { place, root } = thread;
+  const { location, root } = thread;
   try {
     const send = async (content: typeof wanted): Promise<string> =>
-      await outgoing.post(place, keys, content, broadcast);
-    return await sendFitting(sender, { wanted, place, send });
+      await outgoing.post(location, keys, content, broadcast);
+    return await sendFitting(sender, { wanted, location, send });
   } catch (error) {
     if (sortSlackError(error).kind !== "uncertain") for (const key of keys) ledger.absent.add(key);
-    const isGone = refusalOf(error) === "no-thread" || isLeftBehind(error, place.channel, thread);
+    const isGone = refusalOf(error) === "no-thread" || isLeftBehind(error, location.channel, thread);
     if (!isGone || root === undefined) throw error;
     logger.warn("a thread is gone from slack; its first message is posted again", { key: root.key });
     await ledger.giveUp(root);

@@ -3,7 +3,7 @@ import type { Logger } from "../../lib/logger.ts";
 import type { SentMessage } from "../../runs/runner/ports.ts";
 import { section, type Content, type Wanted } from "../render/content.ts";
 import { cut } from "../render/mrkdwn.ts";
-import type { Outgoing, Place } from "../outgoing.ts";
+import type { Outgoing, MessageLocation } from "../outgoing.ts";
 import { PASSING, sortSlackError } from "../web-client.ts";
 import type { Attachments } from "./attachments.ts";
 import { isGivenUp, postedIn, type Ledger, type Recent } from "./ledger.ts";
@@ -20,7 +20,7 @@ export type Sender = {
 
 /** Where the messages of a run or an alert go. */
 export type Thread = {
-  readonly place: Place;
+  readonly location: MessageLocation;
   /** The first message of the thread; undefined for a message in the channel itself. */
   readonly root: SentMessage | undefined;
   /** The channel in the current configuration; the thread may have begun in another. */
@@ -29,7 +29,7 @@ export type Thread = {
 
 type Sending<T> = {
   readonly wanted: Content | Wanted;
-  readonly place: Place;
+  readonly location: MessageLocation;
   readonly send: (content: Content) => Promise<T>;
 };
 
@@ -39,8 +39,8 @@ export type SentForm<T> = { readonly response: T; readonly againMs: number | und
 /**
  * Tries ever simpler forms until Slack accepts one: with images, without, as a sentence with buttons, as a sentence.
  */
-export async function sendFitting<T>(sender: Sender, { wanted, place, send }: Sending<T>): Promise<SentForm<T>> {
-  const pictured = hasAttachments(wanted) ? await sender.attachments?.resolve(wanted, place) : undefined;
+export async function sendFitting<T>(sender: Sender, { wanted, location, send }: Sending<T>): Promise<SentForm<T>> {
+  const pictured = hasAttachments(wanted) ? await sender.attachments?.resolve(wanted, location) : undefined;
   let againMs = pictured?.againMs;
   const forms = [...(pictured === undefined ? [] : [pictured]), wanted, minimal(wanted), sentence(wanted)];
   for (const form of forms) {
@@ -52,7 +52,7 @@ export async function sendFitting<T>(sender: Sender, { wanted, place, send }: Se
       sender.logger.warn("slack refuses a message as too large or invalid; sending a simpler form", {
         text: wanted.text.slice(0, 80),
       });
-      if (form === pictured) againMs = await sender.attachments?.refused(wanted as Wanted, place);
+      if (form === pictured) againMs = await sender.attachments?.refused(wanted as Wanted, location);
     }
   }
   throw new LostLockError();
@@ -82,10 +82,10 @@ const MARGIN_MS = 5 * 60_000;
 export async function lookUp(
   sender: Sender,
   doubtful: readonly SentMessage[],
-  place: Place,
+  location: MessageLocation,
 ): Promise<ReadonlyMap<string, string>> {
   const found = new Map<string, string>();
-  for (const search of searches(doubtful, place)) {
+  for (const search of searches(doubtful, location)) {
     const there = await findKeys(sender, search);
     for (const record of search.records) {
       const ts = there.get(record.key);
@@ -96,15 +96,19 @@ export async function lookUp(
   return found;
 }
 
-type Search = { readonly records: readonly SentMessage[]; readonly place: Place; readonly since: Timestamp };
+type Search = {
+  readonly records: readonly SentMessage[];
+  readonly location: MessageLocation;
+  readonly since: Timestamp;
+};
 
-/** One search per place. Records from earlier versions do not say where and when they were posted. */
-function searches(doubtful: readonly SentMessage[], place: Place): readonly Search[] {
-  const posted = doubtful.map((record) => ({ record, ...(postedIn(record) ?? { place, since: 0 }) }));
-  const byPlace = Map.groupBy(posted, (each) => `${each.place.channel} ${each.place.threadTs}`);
-  return [...byPlace.values()].map((alike) => ({
+/** One search per location. Records from earlier versions do not say where and when they were posted. */
+function searches(doubtful: readonly SentMessage[], location: MessageLocation): readonly Search[] {
+  const posted = doubtful.map((record) => ({ record, ...(postedIn(record) ?? { location, since: 0 }) }));
+  const byLocation = Map.groupBy(posted, (each) => `${each.location.channel} ${each.location.threadTs}`);
+  return [...byLocation.values()].map((alike) => ({
     records: alike.map(({ record }) => record),
-    place: alike[0]?.place ?? place,
+    location: alike[0]?.location ?? location,
     since: Math.min(...alike.map(({ since }) => since)),
   }));
 }
@@ -112,10 +116,10 @@ function searches(doubtful: readonly SentMessage[], place: Place): readonly Sear
 /** If Slack refuses, as without the history scope, nothing counts as found: a duplicate is better than no message. */
 async function findKeys(
   { outgoing, logger }: Sender,
-  { records, place, since }: Search,
+  { records, location, since }: Search,
 ): Promise<ReadonlyMap<string, string>> {
   try {
-    return await outgoing.findKeys(place, Math.max(0, Math.floor((since - MARGIN_MS) / 1000)));
+    return await outgoing.findKeys(location, Math.max(0, Math.floor((since - MARGIN_MS) / 1000)));
   } catch (error) {
     const failure = sortSlackError(error);
     if (failure.kind === "rate-limited") throw new LaterError(failure.waitMs);

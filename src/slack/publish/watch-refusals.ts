@@ -41,8 +41,8 @@ export function watchRefusals(parts: Parts): Sender["outgoing"] {
   };
   return {
     findKeys: outgoing.findKeys,
-    post: async (place, ...rest) =>
-      await watched({ channel: place.channel, method: "post" }, outgoing.post(place, ...rest)),
+    post: async (location, ...rest) =>
+      await watched({ channel: location.channel, method: "post" }, outgoing.post(location, ...rest)),
     update: async (channel, ...rest) => await watched({ channel, method: "update" }, outgoing.update(channel, ...rest)),
   };
 }
@@ -99,7 +99,7 @@ export async function planRefusal(planner: RefusalPlanner, channel: string): Pro
     subject: KEYS.refusal(channel),
     wanted: [{ ...(await renderNotice(planner, refusal, escalateTo)), key, mode: "once", urgent: true }],
     records,
-    threadOf: () => ({ place: { channel: to, threadTs: undefined }, root: undefined }),
+    threadOf: () => ({ location: { channel: to, threadTs: undefined }, root: undefined }),
     order: 0,
     rankOf: () => 0,
   });

@@ -14,7 +14,7 @@ export type Field<T> = { readonly options: readonly T[]; readonly first: T | und
 
 export type Choices = {
   readonly alert: Field<Choice>;
-  readonly place: Field<Choice>;
+  readonly scope: Field<Choice>;
   readonly duration: Field<{ readonly label: string; readonly milliseconds: number }>;
   /** A typed name of an alert that sealwatch does not know. */
   readonly unseen?: string | undefined;
@@ -57,18 +57,18 @@ export function choicesForGroup(group: AlertGroup, maxMs: number): Choices {
   const shownAlerts = { ...group, alerts: firing.length > 0 ? firing : group.alerts };
   const names = valuesOf(shownAlerts, "alertname").map(oneAlert);
   const byCluster = Map.groupBy(shownAlerts.alerts, ({ labels }) => alertText(labels, "vault_cluster"));
-  const places = [...byCluster].map(([cluster, alerts]) => placesOf(cluster, { ...group, alerts }));
+  const scopes = [...byCluster].map(([cluster, alerts]) => scopesOf(cluster, { ...group, alerts }));
   return {
     alert: field([...names, ...(byCluster.has(undefined) ? [] : [EVERY_ALERT])], only(names)),
-    place: field(
-      places.flatMap(({ options }) => options),
-      only(places)?.first,
+    scope: field(
+      scopes.flatMap(({ options }) => options),
+      only(scopes)?.first,
     ),
     duration: durations(maxMs, undefined),
   };
 }
 
-function placesOf(cluster: string | undefined, group: AlertGroup): Field<Choice> {
+function scopesOf(cluster: string | undefined, group: AlertGroup): Field<Choice> {
   if (cluster === undefined) {
     const options = group.alerts.map(outsideClusters);
     return { options, first: only(options) };
@@ -109,7 +109,7 @@ export async function choicesForCommand(
   const first = alert === undefined ? EVERY_ALERT : oneAlert(alert);
   return {
     alert: field([first, EVERY_ALERT, ...known.alerts.map(oneAlert)], words.length === 0 ? undefined : first),
-    place: field([...named, ...nodes], only(named)),
+    scope: field([...named, ...nodes], only(named)),
     duration: durations(maxMs, milliseconds),
     unseen: alert === undefined || known.alerts.includes(alert) ? undefined : alert,
   };

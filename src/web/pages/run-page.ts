@@ -11,7 +11,7 @@ import type { Evidence, FinishedRun, GateRecord, OpenRun, Origin, StepRecord } f
 import { shownState } from "../../runs/engine/sealed-outcome.ts";
 import { standingShortage } from "../../runs/engine/shortage.ts";
 import { noteKind } from "../../runs/engine/stored-annotations.ts";
-import { stepDepth, stepPlace, viewRun, type RunView } from "../../runs/engine/view.ts";
+import { stepDepth, stepPosition, viewRun, type RunView } from "../../runs/engine/view.ts";
 import { allVotes } from "../../runs/engine/vote-expiry.ts";
 import type { LoadedRun } from "../../runs/runner/ports.ts";
 import { keptText, isWarning, toneOf, type AnyRun } from "../../runs/screen/remarks.ts";
@@ -125,9 +125,9 @@ function query(inputs: LoadedRun["run"]["inputs"]): string {
 function stepRow(run: AnyRun, step: StepRecord, view: RunView, said: Said): Html {
   const current = step.id === view.currentStep;
   const shown = step.text ?? (current ? (view.progress ?? view.stateText) : undefined);
-  const place = stepPlace(step.id);
+  const position = stepPosition(step.id);
   return html`<li class="${step.status}${current && " now"}${inBlock(step.id)}" data-mark="${TONE_MARKS[toneOf(run, step)]}">
-    <div class="row"><b class="grow">${inline(step.title)}</b>${place !== undefined && html`<span class="soft">${place}</span>`}<span class="soft">${step.status}${step.attempts > 1 && `, ${step.attempts} attempts`}${took(step)}</span></div>
+    <div class="row"><b class="grow">${inline(step.title)}</b>${position !== undefined && html`<span class="soft">${position}</span>`}<span class="soft">${step.status}${step.attempts > 1 && `, ${step.attempts} attempts`}${took(step)}</span></div>
     ${prose(said(keptText(run, step), step.id))}
     ${step.printed !== undefined && printedBlock(viewPrinted(step.printed))}
     ${shown !== undefined && prose(said(shown, step.id))}</li>`;

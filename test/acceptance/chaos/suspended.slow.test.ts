@@ -33,8 +33,8 @@ describeWith(["postgresql"], "processes that are suspended on PostgreSQL", () =>
     const database = await postgresql.createDatabase();
     const { host, port } = postgresql;
     const readPassword = async () => new Secret(ROLE.password);
-    const place = { host, port, database, user: ROLE.user, readPassword, tls: { mode: "disable" } as const };
-    const store = await openPostgresStore({ ...place, timers: systemTimers });
+    const connection = { host, port, database, user: ROLE.user, readPassword, tls: { mode: "disable" } as const };
+    const store = await openPostgresStore({ ...connection, timers: systemTimers });
     stack.defer(async () => await store.close());
     const people = createChaosService({
       store,

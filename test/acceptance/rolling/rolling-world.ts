@@ -33,7 +33,7 @@ export type RollingWorld = AsyncDisposable & {
   readonly store: Store;
   readonly clusters: ReadonlyMap<string, SimulatedCluster>;
   /** Ends a replica with SIGTERM, and starts another in its place; resolves when Slack has a connection of it. */
-  readonly replace: (place: 0 | 1) => Promise<void>;
+  readonly replace: (slot: 0 | 1) => Promise<void>;
   /** When each replica got SIGTERM, how many milliseconds it took to exit, and how many its successor took to start. */
   readonly took: readonly { readonly at: number; readonly end: number; readonly begin: number }[];
   /** True from a replica's SIGTERM until its process has ended. */
@@ -60,18 +60,18 @@ async function buildWorld(cleanup: Cleanup): Promise<RollingWorld> {
   };
   const { path: directory } = owned(await temporaryDirectory());
   const server = owned(await startPostgresql());
-  const place = { host: server.host, port: server.port, database: await server.createDatabase(), user: ROLE.user };
+  const slot = { host: server.host, port: server.port, database: await server.createDatabase(), user: ROLE.user };
   const clusters = new Map<string, SimulatedCluster>();
   for (const name of CLUSTERS) clusters.set(name, owned(await startSimulatedCluster({ clock: systemClock })));
   const env = { SLACK_BOT: "xoxb-bot-token-of-tests", SLACK_APP: "xapp-app-token-of-tests", POSTGRES: ROLE.password };
   const tokens = Object.fromEntries([...clusters].map(([name, { rootToken }]) => [name.toUpperCase(), rootToken]));
   const slack = owned(await startSlack(env));
-  const file = await writeConfig({ directory, slack, clusters, place });
+  const file = await writeConfig({ directory, slack, clusters, place: slot });
   const replicas = createReplicas(async () => await serveProcess(file, { ...env, ...tokens }), slack);
   cleanup.add(replicas.end);
   await replicas.begin();
   const readPassword = async () => new Secret(ROLE.password);
-  const store = await openPostgresStore({ ...place, readPassword, tls: { mode: "disable" }, timers: systemTimers });
+  const store = await openPostgresStore({ ...slot, readPassword, tls: { mode: "disable" }, timers: systemTimers });
   cleanup.add(store.close);
   const { replace, took, isEnding, output } = replicas;
   return { slack, store, clusters, replace, took, isEnding, output, [Symbol.asyncDispose]: cleanup.run };
@@ -92,7 +92,7 @@ function createReplicas(start: () => Promise<ServedProcess>, slack: SlackStandIn
   const living: ServedProcess[] = [];
   const took: { at: number; end: number; begin: number }[] = [];
   let isEnding = false;
-  /** A new replica is in its place with its first connection; the second comes some seconds later. */
+  /** A new replica is ready with its first connection; the second comes some seconds later. */
   const connected = async (count: number): Promise<void> =>
     void (await waitFor(`${count} connections`, async () => (slack.connections() >= count ? true : undefined)));
   return {
@@ -100,9 +100,9 @@ function createReplicas(start: () => Promise<ServedProcess>, slack: SlackStandIn
       living.push(...(await Promise.all([start(), start()])));
       await connected(2 * CONNECTIONS);
     },
-    replace: async (place: 0 | 1): Promise<void> => {
-      const [old] = living.slice(place);
-      if (old === undefined) throw new Error(`there is no replica ${place}`);
+    replace: async (slot: 0 | 1): Promise<void> => {
+      const [old] = living.slice(slot);
+      if (old === undefined) throw new Error(`there is no replica ${slot}`);
       const at = Date.now();
       const signalledAt = performance.now();
       isEnding = true;
@@ -111,7 +111,7 @@ function createReplicas(start: () => Promise<ServedProcess>, slack: SlackStandIn
       const gone = performance.now();
       ended.push(old);
       const others = slack.connections();
-      living[place] = await start();
+      living[slot] = await start();
       await connected(others + 1);
       took.push({ at, end: Math.round(gone - signalledAt), begin: Math.round(performance.now() - gone) });
     },
@@ -129,14 +129,14 @@ type Written = {
   readonly place: { readonly host: string; readonly port: number; readonly database: string; readonly user: string };
 };
 
-async function writeConfig({ directory, slack, clusters, place }: Written): Promise<string> {
+async function writeConfig({ directory, slack, clusters, place: slot }: Written): Promise<string> {
   const runbooks = join(directory, "runbooks");
   await mkdir(runbooks);
   await writeFile(join(runbooks, "rolling.yaml"), RUNBOOK_TEXT);
   const config = {
     listen: "127.0.0.1:0",
     externalUrl: "http://sealwatch.example",
-    store: { postgres: { ...place, password: { env: "POSTGRES" }, tls: { mode: "disable" } } },
+    store: { postgres: { ...slot, password: { env: "POSTGRES" }, tls: { mode: "disable" } } },
     runbooks: { directory: runbooks },
     clusters: [...clusters].map(([name, { nodes }]) => ({
       name,

@@ -4,7 +4,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { ListMultipartUploadsCommand } from "@aws-sdk/client-s3";
 import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from "@jest/globals";
 import fc from "fast-check";
-import type { BackupStorage } from "../../../src/backup/place.ts";
+import type { BackupStorage } from "../../../src/backup/destination-client.ts";
 import { findFreePorts } from "../../../src/demo/openbao/free-ports.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { errorBody, serveHttp } from "../../backup/fault-server.ts";
@@ -169,15 +169,15 @@ describe("snapshots in trouble", () => {
 
     it("leaves nothing in a bucket after Ctrl-C", async () => {
       const bucket = await newBucket();
-      const place = taking(bucketAt(moto.endpoint, bucket), ONCE);
+      const destination = taking(bucketAt(moto.endpoint, bucket), ONCE);
       const holding = holdAfter(world, 18 * MIB);
-      const command = startCommand(world, ["snapshot", "save", "-c", await world.configure([place])]);
+      const command = startCommand(world, ["snapshot", "save", "-c", await world.configure([destination])]);
       const release = await holding;
       await waitFor("the upload", async () => (await unfinishedIn(bucket))[0]);
       command.interrupt();
       expect(await command.ended).toMatchObject({ code: 1, out: "", err: expect.stringContaining("it was stopped") });
       release();
-      expect([await keysIn(world.storageOf(place)), await unfinishedIn(bucket)]).toEqual([[], []]);
+      expect([await keysIn(world.storageOf(destination)), await unfinishedIn(bucket)]).toEqual([[], []]);
     });
 
     it("is not cut off by the server's limit of 90 s for a request", async () => {
@@ -197,7 +197,7 @@ describe("snapshots in trouble", () => {
     ["vault", "openbao", "moto", "azurite", "fake-gcs-server", "postgresql"],
     "two replicas",
     (product) => {
-      it("take one snapshot in each period for four places, one at a time, and go on without their store", async () => {
+      it("take one snapshot in each period for four destinations, one at a time, and go on without their store", async () => {
         await using world = await startWorld({ product, nodes: 1 });
         await using moto = await startMoto();
         await using azurite = await startAzurite();
@@ -205,7 +205,7 @@ describe("snapshots in trouble", () => {
         await using postgresql = await startPostgresql();
         await moto.createBucket("backups");
         const container = (await azurite.createContainer()).containerName;
-        const places = [
+        const destinations = [
           await world.directory(),
           bucketAt(moto.endpoint, "backups"),
           {
@@ -239,7 +239,7 @@ describe("snapshots in trouble", () => {
             tls: { mode: "disable" },
           },
         };
-        const backups = places.map((place) => taking(place, "10s", { keep: { last: 2 } }));
+        const backups = destinations.map((destination) => taking(destination, "10s", { keep: { last: 2 } }));
         await using one = await world.serve(backups, { store });
         await using other = await world.serve(backups, { store });
         const output = () => one.output() + other.output();
@@ -252,12 +252,12 @@ describe("snapshots in trouble", () => {
         const untilEach = async (count: number) =>
           await waitFor(
             `${count} snapshots`,
-            async () => places.every(({ name }) => takenFor(name).length >= count) || undefined,
+            async () => destinations.every(({ name }) => takenFor(name).length >= count) || undefined,
             { timeoutMs: 300_000 },
           );
 
         await untilEach(5);
-        for (const { name } of places) {
+        for (const { name } of destinations) {
           const periods = takenFor(name).map((line) => /prod-(\d{8}T\d{5})/u.exec(line)?.[1]);
           expect(periods).toEqual([...new Set(periods)]);
         }
@@ -268,12 +268,12 @@ describe("snapshots in trouble", () => {
         await waitFor("a turn without the lock", async () => output().includes("without the lock") || undefined, {
           timeoutMs: 200_000,
         });
-        await untilEach(Math.max(...places.map(({ name }) => takenFor(name).length)) + 1);
+        await untilEach(Math.max(...destinations.map(({ name }) => takenFor(name).length)) + 1);
         await Promise.all([one.kill("SIGTERM"), other.kill("SIGTERM")]);
-        for (const place of places) {
-          const storage = world.storageOf(place);
+        for (const destination of destinations) {
+          const storage = world.storageOf(destination);
           const held = await wholeSnapshotsIn(storage);
-          expect(held.length).toBeLessThanOrEqual(takenFor(place.name).length - 2);
+          expect(held.length).toBeLessThanOrEqual(takenFor(destination.name).length - 2);
           expect(held.map(({ sha256 }) => sha256)).toContain(await pointedChecksum(storage));
         }
         world.expectNoSecretIn(output());

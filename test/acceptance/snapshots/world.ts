@@ -6,8 +6,8 @@ import { request as forward, type IncomingMessage, type ServerResponse } from "n
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { expect } from "@jest/globals";
-import { openPlace } from "../../../src/app/backups.ts";
-import type { BackupStorage } from "../../../src/backup/place.ts";
+import { openDestinationClient } from "../../../src/app/backups.ts";
+import type { BackupStorage } from "../../../src/backup/destination-client.ts";
 import { readSnapshot } from "../../../src/backup/read-snapshot.ts";
 import { readMetadata } from "../../../src/backup/snapshot-metadata.ts";
 import { Backup } from "../../../src/config/sections/backup/backup.ts";
@@ -30,7 +30,7 @@ export const ONCE = "36500d";
 const { signal } = new AbortController();
 
 /** An entry of `backups` as people write it. */
-export type Place = Readonly<Record<string, unknown>> & { readonly name: string };
+export type DestinationConfig = Readonly<Record<string, unknown>> & { readonly name: string };
 
 export type World = Awaited<ReturnType<typeof startWorld>>;
 
@@ -51,7 +51,11 @@ export async function startWorld(options: TestClusterOptions) {
     GCS_TOKEN: "canary-access-token",
     PG_PASSWORD: ROLE.password,
   };
-  const configure = async (backups: readonly Place[], more: object = {}, file = join(path, `${randomUUID()}.yaml`)) => {
+  const configure = async (
+    backups: readonly DestinationConfig[],
+    more: object = {},
+    file = join(path, `${randomUUID()}.yaml`),
+  ) => {
     const own = { listen: "127.0.0.1:0", store: { path: `${file}.db` }, clusters: [{ name: "prod", nodes, backups }] };
     await writeFile(file, JSON.stringify({ ...own, ...more }));
     return file;
@@ -64,16 +68,16 @@ export async function startWorld(options: TestClusterOptions) {
     env,
     configure,
     /** With a new store each time, so that nothing is remembered and no killed process has the lock. */
-    serve: async (backups: readonly Place[], more?: object) =>
+    serve: async (backups: readonly DestinationConfig[], more?: object) =>
       await serveProcess(await configure(backups, more), env, { whole: false }),
-    directory: async (name = "disk"): Promise<Place & { readonly directory: string }> => {
+    directory: async (name = "disk"): Promise<DestinationConfig & { readonly directory: string }> => {
       const directory = join(path, randomUUID());
       await mkdir(directory);
       return { name, directory };
     },
-    storageOf: (place: Place): BackupStorage => {
-      const { storage } = openPlace(Backup.parse(place), { env });
-      if (storage === undefined) throw new Error(`${place.name} has no storage`);
+    storageOf: (destination: DestinationConfig): BackupStorage => {
+      const { storage } = openDestinationClient(Backup.parse(destination), { env });
+      if (storage === undefined) throw new Error(`${destination.name} has no storage`);
       return storage;
     },
     expectNoSecretIn: (output: string) =>
@@ -82,11 +86,11 @@ export async function startWorld(options: TestClusterOptions) {
   };
 }
 
-export function taking(place: Place, every: string, more: object = {}): Place {
-  return { ...place, take: { every, token: { env: "TAKE_TOKEN" }, ...more } };
+export function taking(destination: DestinationConfig, every: string, more: object = {}): DestinationConfig {
+  return { ...destination, take: { every, token: { env: "TAKE_TOKEN" }, ...more } };
 }
 
-export function bucketAt(endpoint: string, bucket: string): Place {
+export function bucketAt(endpoint: string, bucket: string): DestinationConfig {
   const keys = { accessKeyId: { env: "KEY_ID" }, secretAccessKey: { env: "SECRET_KEY" } };
   return { name: "bucket", s3: { bucket, prefix: "vault/", endpoint, forcePathStyle: true, ...keys } };
 }

@@ -2,7 +2,7 @@ import { readdir, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "@jest/globals";
 import { z } from "zod";
-import { createDirectoryPlace } from "../../../src/backup/places/directory.ts";
+import { createDirectoryDestination } from "../../../src/backup/destinations/directory.ts";
 import { createStoredSnapshots } from "../../../src/backup/stored-snapshots.ts";
 import { createSnapshotTarget } from "../../../src/backup/snapshot-target.ts";
 import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
@@ -171,7 +171,7 @@ describeWith(["openbao", "openssl"], "the actions on a real OpenBao cluster", ()
 
   it("vault.snapshot-save keeps a snapshot that is whole, and none that was cut off", async () => {
     await using directory = await temporaryDirectory();
-    const { storage } = createDirectoryPlace({ name: "nfs", directory: directory.path, suffix: ".snap" });
+    const { storage } = createDirectoryDestination({ name: "nfs", directory: directory.path, suffix: ".snap" });
     const snapshots = createSnapshotTarget(new Map([["prod", createStoredSnapshots(storage)]]));
     const save = await world.act("vault.snapshot-save", { name: "night.snap" }, { snapshots });
     expect(broken(await save.preconditions())).toEqual([]);

@@ -7,7 +7,7 @@ import { createFakeCluster } from "../fake-cluster.ts";
 
 const RECORD = { startedAt: 1000, durationMs: 9000, passed: true, snapshot: "a.snap", summary: "It was restored." };
 const DRILLS: RestoreDrills = {
-  placeOf: () => "in a Pod of namespace drills",
+  locationOf: () => "in a Pod of namespace drills",
   lacks: async () => [],
   last: async () => RECORD,
   run: async () => ({ passed: true, stages: [], comparisons: [] }),
@@ -24,7 +24,7 @@ describe("backup.restore-drill", () => {
     expect(fact).toMatchObject({ ok: false, text: "bwrap is missing" });
   });
 
-  it("binds the approval to the place of the copy", async () => {
+  it("binds the approval to the location of the copy", async () => {
     const fact = await drilling().fact(well(), "scratch-server");
 
     expect(fact).toMatchObject({ ok: true, value: "in a Pod of namespace drills" });

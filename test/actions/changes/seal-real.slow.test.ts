@@ -110,9 +110,9 @@ describeWith(["openbao", "openssl"], "sealing on a real OpenBao cluster", () => 
 /** Standbys first, the leader last: in the order in which they were sealed. */
 function byLeaderLast(output: object) {
   const { nodes } = output as { readonly nodes: readonly { readonly node: string }[] };
-  const place = (name: string): number => nodes.findIndex(({ node }) => node === name);
+  const positionOf = (name: string): number => nodes.findIndex(({ node }) => node === name);
   return (left: { readonly node: string }, right: { readonly node: string }): number =>
-    place(left.node) - place(right.node);
+    positionOf(left.node) - positionOf(right.node);
 }
 
 function another(server: OpenBaoCluster, { name }: OpenBaoNode): OpenBaoNode {

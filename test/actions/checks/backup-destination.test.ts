@@ -2,7 +2,7 @@ import { readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it } from "@jest/globals";
 import { backupDestination } from "../../../src/actions/checks/backup-destination.ts";
-import { createDirectoryStorage } from "../../../src/backup/places/directory-storage.ts";
+import { createDirectoryStorage } from "../../../src/backup/destinations/directory-storage.ts";
 import { createSnapshotTarget } from "../../../src/backup/snapshot-target.ts";
 import { createStoredSnapshots } from "../../../src/backup/stored-snapshots.ts";
 import { contextOf } from "../../contracts/action.contract.ts";

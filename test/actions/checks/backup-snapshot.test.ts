@@ -12,7 +12,7 @@ function contextWith(snapshots: SnapshotTarget | undefined) {
   return { ...context, services: snapshots === undefined ? others : { ...others, snapshots } };
 }
 
-function placeWith(name: string): SnapshotTarget {
+function targetWith(name: string): SnapshotTarget {
   return {
     describe: () => "/backups",
     save: async () => await Promise.reject(new Error("a check saves nothing")),
@@ -22,7 +22,7 @@ function placeWith(name: string): SnapshotTarget {
 
 describe("backup.snapshot", () => {
   it("reports an intact snapshot while the cluster is down", async () => {
-    expect(await backupSnapshot.read(contextWith(placeWith("before.snap")), { name: "before.snap" })).toEqual({
+    expect(await backupSnapshot.read(contextWith(targetWith("before.snap")), { name: "before.snap" })).toEqual({
       found: true,
       place: "/backups",
       bytes: 353,
@@ -32,14 +32,14 @@ describe("backup.snapshot", () => {
   });
 
   it("reports that there is none of that name", async () => {
-    expect(await backupSnapshot.read(contextWith(placeWith("before.snap")), { name: "other.snap" })).toMatchObject({
+    expect(await backupSnapshot.read(contextWith(targetWith("before.snap")), { name: "other.snap" })).toMatchObject({
       found: false,
       place: "/backups",
       index: 0,
     });
   });
 
-  it("says what to configure where no place for snapshots is", async () => {
+  it("says what to configure if there is no snapshot destination", async () => {
     expect(await settle(backupSnapshot.read(contextWith(undefined), { name: "before.snap" }))).toMatchObject({
       reason: "refused",
       message: expect.stringContaining("clusters[].backups"),

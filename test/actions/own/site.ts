@@ -38,8 +38,8 @@ export async function writeSite(directory: string, config: object, runbooks: Rea
     await writeFile(join(directory, "runbooks", `${id}.yaml`), stringify({ id, ...texts, inputs, steps }));
   }
   const file = join(directory, "sealwatch.yaml");
-  const places = { store: { path: join(directory, "runs.db") }, runbooks: { directory: "runbooks" } };
-  await writeFile(file, stringify({ ...places, ...config }));
+  const paths = { store: { path: join(directory, "runs.db") }, runbooks: { directory: "runbooks" } };
+  await writeFile(file, stringify({ ...paths, ...config }));
   return file;
 }
 

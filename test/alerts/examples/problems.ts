@@ -6,10 +6,10 @@ const generated = (await shippedRuleFiles()).filter(({ name }) => name === "prob
 
 export const examples: readonly Example[] = generated.map(({ alert }) => {
   const { name: problem, says = "" } = PROBLEMS.find((each) => each.alert === alert) ?? {};
-  const place = says.includes("{mount}") ? 'mount="database/"' : 'vault_node="vault-0"';
+  const label = says.includes("{mount}") ? 'mount="database/"' : 'vault_node="vault-0"';
   return {
     alert,
     well: { [`sealwatch_problem_judged{vault_cluster="prod",problem="${problem}"}`]: 1 },
-    ill: { [`sealwatch_problem{vault_cluster="prod",${place},problem="${problem}"}`]: 1 },
+    ill: { [`sealwatch_problem{vault_cluster="prod",${label},problem="${problem}"}`]: 1 },
   };
 });

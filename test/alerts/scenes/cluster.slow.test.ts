@@ -4,7 +4,7 @@ import { describeWith } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
 import { slowDownDisk } from "../../support/slow-disk.ts";
 import { editConfig, joinAnew, repeat, restart, write } from "../../troubles/operator.ts";
-import { waitForSeries } from "../../troubles/places.ts";
+import { waitForSeries } from "../../troubles/surfaces.ts";
 import { USUAL_SCRAPE_MS } from "../../troubles/troubled-world.ts";
 import { playScenes } from "./play-scenes.ts";
 import type { Heal, Scene, Stage } from "./scene.ts";

@@ -8,7 +8,7 @@ import { startHaproxy } from "../../support/haproxy.ts";
 import { describeWith } from "../../support/real.ts";
 import { SHARED_STORAGES, type SharedStorage } from "../../support/shared-storage.ts";
 import { editConfig, restart } from "../../troubles/operator.ts";
-import { waitForSeries } from "../../troubles/places.ts";
+import { waitForSeries } from "../../troubles/surfaces.ts";
 import { playScenes } from "./play-scenes.ts";
 import type { Scene } from "./scene.ts";
 

@@ -4,7 +4,7 @@ import { waitFor } from "../../../src/demo/wait-for.ts";
 import type { PrometheusAlert } from "../../support/prometheus.ts";
 import { PRODUCTS } from "../../support/real.ts";
 import { holds } from "../../support/slack-hands.ts";
-import { openAndRead, waitForSeries } from "../../troubles/places.ts";
+import { openAndRead, waitForSeries } from "../../troubles/surfaces.ts";
 import { SCENE_SPEED } from "../../support/rules.ts";
 import { startTroubledWorld, type TroubledWorld } from "../../troubles/troubled-world.ts";
 import type { MakeSetup, Scene, Setup } from "./scene.ts";

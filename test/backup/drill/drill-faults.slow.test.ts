@@ -271,8 +271,8 @@ describe("restore drills", () => {
     });
     afterAll(async () => await source[Symbol.asyncDispose]());
 
-    const drillFrom = async (place: object, env: Record<string, string>, named?: string) =>
-      await source.drill({ cluster: { backups: [{ name: "nightly", ...place }] }, env, snapshot: named });
+    const drillFrom = async (destination: object, env: Record<string, string>, named?: string) =>
+      await source.drill({ cluster: { backups: [{ name: "nightly", ...destination }] }, env, snapshot: named });
 
     it("of S3, by the file's name", async () => {
       await using moto = await startMoto();

@@ -1,5 +1,5 @@
 import { systemTimers } from "../../../src/app/system.ts";
-import type { BackupStorage } from "../../../src/backup/place.ts";
+import type { BackupStorage } from "../../../src/backup/destination-client.ts";
 import type { SnapshotSource } from "../../../src/backup/take/take-snapshot.ts";
 import { createVerifier } from "../../../src/backup/verifier.ts";
 import { NoSuchObject } from "../../../src/cloud/object-failures.ts";
@@ -96,13 +96,13 @@ export function createLog(): { readonly logger: Logger; readonly lines: string[]
 /** The parts of a job that is alone in its bucket. Each turn gets a new verifier, as after a restart. */
 export function jobIn(storage: BackupStorage, budgetBytes = 1e9) {
   let remembered: string | undefined;
-  const place = { cluster: "prod", destination: "s3", storage };
+  const target = { cluster: "prod", destination: "s3", storage };
   return {
-    ...place,
+    ...target,
     suffix: ".snap",
     hasPointer: true,
     siblings: async () => [],
-    readBack: () => createVerifier({ ...place, budgetBytes, clock: { now: () => 0 }, timers: systemTimers }),
+    readBack: () => createVerifier({ ...target, budgetBytes, clock: { now: () => 0 }, timers: systemTimers }),
     memory: { load: async () => remembered, save: async (text: string) => void (remembered = text) },
   };
 }

@@ -50,7 +50,7 @@ describe("the rules of `keep`", () => {
     expect((await keptOfHourly(keep)).kept).toEqual(["01-07T01", ...older]);
   });
 
-  it("gives the place of a corrupt snapshot to the one before it", async () => {
+  it("gives the slot of a corrupt snapshot to the one before it", async () => {
     expect((await keptOfHourly({ daily: 2 }, ["01-06T23"])).kept).toEqual(["01-07T01", "01-06T23", "01-06T22"]);
   });
 

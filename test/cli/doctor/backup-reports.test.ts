@@ -6,7 +6,7 @@ import { exam, NOW } from "./exam.ts";
 
 const config = Backup.parse({ name: "job", cronJob: { namespace: "vault", name: "snapshot" } });
 
-describe("doctor, on a place that only reports", () => {
+describe("doctor, on a destination that only reports", () => {
   it.each([
     { reason: "suspended", advice: "Resume the job" },
     { reason: "failed", advice: "its last output" },

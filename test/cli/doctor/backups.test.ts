@@ -10,12 +10,12 @@ const newest = { name: "a.snap", modifiedMs: NOW - DAY, sizeBytes: 2048 };
 const FRESH = "nfs has 1 backup, the last one is 1d old";
 
 function said(listing: Partial<VerifiedListing>, drills: readonly LastDrill[] = ["never"], every?: string) {
-  const places = drills.map((lastDrill, at) => ({
+  const destinations = drills.map((lastDrill, at) => ({
     config: Backup.parse({ name: at === 0 ? "nfs" : "s3", directory: "/backups" }),
     listing: { value: { ...EMPTY, objects: 1, newest, ...listing } },
     lastDrill,
   }));
-  const verdicts = backups.evaluate(exam({ backups: places, config: { restoreDrill: { every } } }));
+  const verdicts = backups.evaluate(exam({ backups: destinations, config: { restoreDrill: { every } } }));
   return verdicts.map(({ level, seen, fix }) => `${level}: ${seen}${fix === undefined ? "" : ` → ${fix}`}`);
 }
 
@@ -42,7 +42,8 @@ describe("doctor on restore drills", () => {
   const passed = (days: number) => ({ ...PASSED_DRILL, startedAt: NOW - days * DAY, lastPassedAt: NOW - days * DAY });
   const failed = { ...passed(1), passed: false, summary: "the key is missing", lastPassedAt: NOW - 3 * DAY };
   const overdue = expect.stringMatching(/^warning: no restore drill has passed within 7d → Run /u);
-  const okAfter = (place: string, days: number) => `ok: ${place}: the last restore drill passed ${days}d ago, in 13s`;
+  const okAfter = (destination: string, days: number) =>
+    `ok: ${destination}: the last restore drill passed ${days}d ago, in 13s`;
 
   it.each<[string, readonly LastDrill[], string | undefined, unknown[]]>([
     ["says nothing if none was made or wanted", ["never"], undefined, []],

@@ -68,7 +68,7 @@ describe("sealwatch runbook lint", () => {
     });
   });
 
-  it("prints every finding with its place, and ends with 2", async () => {
+  it("prints every finding with its position, and exits with 2", async () => {
     const file = await put("one", "  - { id: a, sya: hello }\n  - { id: b, say: '${inputs.node}' }");
     const { code, err, out } = await call(["runbook", "lint", file]);
     expect(code).toBe(2);

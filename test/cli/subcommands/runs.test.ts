@@ -103,7 +103,7 @@ describe("sealwatch run verify", () => {
     expect(JSON.parse(out)).toMatchObject({ runId: "R1", ok: true, entries: play(toGate).events.length });
   });
 
-  it("gives 1 and the place for one that was changed afterwards", async () => {
+  it("exits with 1 and names the position for one that was changed afterwards", async () => {
     await using files = await startClusterFiles();
     await keepRuns(files, { R1: toGate });
     const database = new DatabaseSync(files.store);

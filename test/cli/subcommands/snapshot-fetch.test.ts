@@ -68,7 +68,7 @@ describe("sealwatch snapshot fetch", () => {
     expect(await fetchWith()).toMatchObject({ code: 1, err: expect.stringMatching(/^sealwatch: cannot write prod/u) });
   });
 
-  it("warns that a place which cannot be read may hold a newer one", async () => {
+  it("warns that a destination which cannot be read may hold a newer one", async () => {
     await rm(at("far"), { recursive: true });
     const { code, err } = await fetchWith();
     expect(code).toBe(0);

@@ -6,7 +6,7 @@ import { promisify } from "node:util";
 import { PutObjectCommand } from "@aws-sdk/client-s3";
 import { BlobSASPermissions } from "@azure/storage-blob";
 import { describe, expect, it } from "@jest/globals";
-import { openBucketUrl } from "../../../src/cli/snapshot/place-source.ts";
+import { openBucketUrl } from "../../../src/cli/snapshot/destination-source.ts";
 import { withAzureScheme } from "../../../src/cli/subcommands/snapshot-inspect.ts";
 import { Backup } from "../../../src/config/sections/backup/backup.ts";
 import { makeSnapshot } from "../../backup/make-snapshot.ts";
@@ -21,10 +21,15 @@ const MAIN = fileURLToPath(new URL("../../../src/main.ts", import.meta.url));
 const whole = makeSnapshot({ index: 7 });
 const idle = { io: captureIo().io, env: {}, signal: AbortSignal.abort(), done: () => {} };
 
-/** Inspects with a configuration that has these places, as the destinations `d0`, `d1` … of the cluster `prod`. */
-async function inspect(places: readonly object[], env: Record<string, string>, source: string, ...args: string[]) {
+/** Inspects with a configuration that has these destinations, as `d0`, `d1` … of the cluster `prod`. */
+async function inspect(
+  destinations: readonly object[],
+  env: Record<string, string>,
+  source: string,
+  ...args: string[]
+) {
   await using directory = await temporaryDirectory();
-  const backups = places.map((place, at) => ({ name: `d${at}`, ...place }));
+  const backups = destinations.map((destination, at) => ({ name: `d${at}`, ...destination }));
   if (source.includes("://")) {
     // This connects to nothing. Without a fitting destination, the SDK's default login would leave this machine.
     const { io, err } = captureIo();
@@ -47,14 +52,17 @@ describeWith(["moto"], "snapshot inspect of an object in S3", () => {
     const url = "s3://backups/prod/a b%20.snap";
     const keys = { accessKeyId: { env: "AWS_ACCESS_KEY_ID" }, secretAccessKey: { env: "AWS_SECRET_ACCESS_KEY" } };
     const env = { AWS_ACCESS_KEY_ID: MOTO_KEYS.accessKeyId, AWS_SECRET_ACCESS_KEY: MOTO_KEYS.secretAccessKey };
-    const places = ["test/", "prod/"].map((prefix) => ({
+    const destinations = ["test/", "prod/"].map((prefix) => ({
       s3: { bucket: "backups", prefix, endpoint: moto.endpoint, forcePathStyle: true, ...keys },
     }));
 
-    expect(await inspect(places, env, url)).toEqual({ ...wholeAt(url), err: expect.stringContaining("d1 of prod") });
-    expect(await inspect(places, env, "--from=d1")).toMatchObject(wholeAt(url));
-    expect(await inspect(places, env, "--from=d1", "a b%20.snap")).toMatchObject(wholeAt(url));
-    expect(await inspect(places, env, "s3://backups/gone.snap")).toMatchObject({
+    expect(await inspect(destinations, env, url)).toEqual({
+      ...wholeAt(url),
+      err: expect.stringContaining("d1 of prod"),
+    });
+    expect(await inspect(destinations, env, "--from=d1")).toMatchObject(wholeAt(url));
+    expect(await inspect(destinations, env, "--from=d1", "a b%20.snap")).toMatchObject(wholeAt(url));
+    expect(await inspect(destinations, env, "s3://backups/gone.snap")).toMatchObject({
       code: 2,
       err: expect.stringContaining("gone.snap"),
     });
@@ -73,10 +81,12 @@ describeWith(["fake-gcs-server"], "snapshot inspect of an object in Google Cloud
     await using server = await startFakeGcs();
     const bucket = await server.createBucket();
     await server.put(bucket, "prod/a.snap", whole);
-    const places = [{ gcs: { bucket, prefix: "prod/", endpoint: server.endpoint, accessToken: { env: "TOKEN" } } }];
+    const destinations = [
+      { gcs: { bucket, prefix: "prod/", endpoint: server.endpoint, accessToken: { env: "TOKEN" } } },
+    ];
     const url = `gs://${bucket}/prod/a.snap`;
     for (const source of [url, "--from=d0"])
-      expect(await inspect(places, { TOKEN: "token" }, source)).toMatchObject(wholeAt(url));
+      expect(await inspect(destinations, { TOKEN: "token" }, source)).toMatchObject(wholeAt(url));
   });
 });
 
@@ -100,7 +110,7 @@ describeWith(["azurite"], "snapshot inspect of a blob in Azure", () => {
 
 describe("a bucket that no destination names", () => {
   it.each(["s3://backups/a/b.snap", "gs://backups/a/b.snap", "azure://account/backups/a/b.snap"])(
-    "becomes a place of its own: %s",
+    "becomes a destination of its own: %s",
     (url) => {
       expect(openBucketUrl(idle, [], url).name).toBe(url);
     },

@@ -28,8 +28,8 @@ const DENIED = { why: "denied (403)" };
 const second = (node: Partial<NodeReading>): Change => ({ nodes: [NODE, { ...NODE, name: "vault-1", ...node }] });
 const sealed = (seal: object): Change =>
   second({ seal: { value: { ...("value" in NODE.seal && NODE.seal.value), ...seal } } as NodeReading["seal"] });
-const at = (...places: readonly Partial<Destination>[]): Change => ({
-  destinations: places.map((place) => ({ ...BUCKET, ...place })),
+const at = (...destinations: readonly Partial<Destination>[]): Change => ({
+  destinations: destinations.map((destination) => ({ ...BUCKET, ...destination })),
 });
 
 describe("the hardening checklist", () => {

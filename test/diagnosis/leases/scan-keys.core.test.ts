@@ -140,8 +140,8 @@ describe("scanKeys beside JSON.parse", () => {
         size,
         async (text, damages, chunk) => {
           const damaged = damages.reduce((held, { at, with: put }) => {
-            const place = at % (held.length + 1);
-            return held.slice(0, place) + put + held.slice(place + 1);
+            const position = at % (held.length + 1);
+            return held.slice(0, position) + put + held.slice(position + 1);
           }, text);
           expect(await outcome(damaged, chunk)).toEqual(expected(damaged));
         },

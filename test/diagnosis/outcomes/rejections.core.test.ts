@@ -199,7 +199,7 @@ describe("client errors of a mount that counts no successes", () => {
     ["reviewerRefused", "podLogin", "mount-failing auth/kubernetes/"],
     ["tokenExpires", "read", "clients-refused secret/"],
   ])(
-    "of another place are not held against an engine whose static roles are read: %s",
+    "from elsewhere are not held against an engine whose static roles are read: %s",
     async (batch, before, problem) => {
       const { play } = createCluster("vault");
       const database = { credentials: 5, readRole: 30 };

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { listingOfReport } from "../../../src/backup/report.ts";
-import { foundIn, type BackupPlace } from "../../../src/diagnosis/facts/backups.ts";
+import { foundIn, type ListedDestination } from "../../../src/diagnosis/facts/backups.ts";
 import { brokenBackup } from "../../../src/diagnosis/problems/broken-backup.ts";
 import { staleBackup } from "../../../src/diagnosis/problems/stale-backup.ts";
 import { found, NOW } from "../seen.ts";
@@ -8,11 +8,11 @@ import { found, NOW } from "../seen.ts";
 const HOUR_MS = 3_600_000;
 const ago = (hours: number): number => NOW - hours * HOUR_MS;
 
-const nightly = (place: BackupPlace["found"]) => ({
-  facts: { backups: [{ destination: "nfs", intervalMs: 24 * HOUR_MS, found: place }] },
+const nightly = (listing: ListedDestination["found"]) => ({
+  facts: { backups: [{ destination: "nfs", intervalMs: 24 * HOUR_MS, found: listing }] },
 });
 
-describe("a place where backups land", () => {
+describe("a destination that stores backups", () => {
   it.each([
     { name: "has one of last night", place: { newestAt: ago(20), broken: [] }, stale: [] },
     {
@@ -33,9 +33,9 @@ describe("a place where backups land", () => {
     },
     { name: "cannot be listed", place: { why: "denied" }, stale: [["", "nfs cannot be listed"]] },
     { name: "was not listed yet", place: undefined, stale: [] },
-  ])("that $name", ({ place, stale }) => {
-    expect(found(staleBackup, nightly(place))).toEqual(stale);
-    expect(found(brokenBackup, nightly(place))).toEqual([]);
+  ])("that $name", ({ place: listing, stale }) => {
+    expect(found(staleBackup, nightly(listing))).toEqual(stale);
+    expect(found(brokenBackup, nightly(listing))).toEqual([]);
   });
 
   it("that got files that are no snapshots names the newest, and the last good one", () => {
@@ -56,7 +56,7 @@ describe("a place where backups land", () => {
   });
 });
 
-describe("a place that only reports", () => {
+describe("a destination that only reports", () => {
   const trouble = { reason: "failed", text: "its last attempt failed" } as const;
 
   it.each([
@@ -67,10 +67,10 @@ describe("a place that only reports", () => {
   ] as const)(
     "is evaluated by its last success ($lastSuccess), and has no file to be broken",
     ({ lastSuccess, stale }) => {
-      const place = nightly(foundIn(listingOfReport({ lastSuccess, trouble })));
+      const listing = nightly(foundIn(listingOfReport({ lastSuccess, trouble })));
 
-      expect(found(staleBackup, place)).toEqual(stale === undefined ? [] : [["", stale]]);
-      expect(found(brokenBackup, place)).toEqual([]);
+      expect(found(staleBackup, listing)).toEqual(stale === undefined ? [] : [["", stale]]);
+      expect(found(brokenBackup, listing)).toEqual([]);
     },
   );
 });

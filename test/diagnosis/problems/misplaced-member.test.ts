@@ -13,7 +13,7 @@ it("is reported when raft has the wrong address for a node", () => {
   ]);
 });
 
-it("takes a name and an IP address, or two lengths of a name, for the same place", () => {
+it("takes a name and an IP address, or two lengths of a name, for the same host", () => {
   expect(found(misplacedMember, { ...at("10.0.0.1:8201"), ...own("vault-1:8201") })).toEqual([]);
   expect(found(misplacedMember, { ...at("vault-1.internal:8201"), ...own("vault-1:8201") })).toEqual([]);
   expect(found(misplacedMember, { ...at("10.0.0.1:8201"), ...own("10.0.0.2:8201") })).toHaveLength(1);

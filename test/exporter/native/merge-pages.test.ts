@@ -284,7 +284,7 @@ describe("mergePages", () => {
     },
   );
 
-  it("leaves out a family that comes too late for its place", async () => {
+  it("leaves out a family that arrives out of order", async () => {
     const page =
       gauge("vault_b", " 1") + gauge("vault_a", " 1", `{c="d"} 2`) + gauge("vault_c", " 1") + gauge("vault_b", " 2");
 

@@ -17,7 +17,7 @@ type Kind = keyof typeof SCHEMAS;
 
 /** A choice in the start form only re-renders that form. */
 const BUTTONS = Object.values(ACTIONS).filter((action) => action !== ACTIONS.formCluster);
-/** A form carries the ids of its person and place, and has no room for one that is far longer than any of Slack's. */
+/** A form carries the ids of its person and location, and has no room for one that is far longer than any of Slack's. */
 const LONG_ID = /"(?:id|user_id|ts|thread_ts)":"[^"]{1000}/u;
 const GATE = gate().id;
 const COMMANDS = [
@@ -66,7 +66,7 @@ const bot = fakeBot({
 });
 Object.assign(bot.outgoing, {
   respond: async (_url: string, content: Content) => await show(content),
-  whisper: async (_place: unknown, _user: string, content: Content) => await show(content),
+  whisper: async (_location: unknown, _user: string, content: Content) => await show(content),
   direct: async (_user: string, content: Content) => await show(content),
   viewErrors: (errors: object) => hear(errors),
 });

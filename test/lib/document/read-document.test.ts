@@ -54,7 +54,7 @@ describe("readDocument", () => {
         '3:1 unknown key "__proto__"; known: name, of, size, tags',
       ],
     },
-  ])("places and words $name", ({ text, says }) => {
+  ])("locates and describes $name", ({ text, says }) => {
     expect(findings(text)).toEqual(says);
   });
 
@@ -69,7 +69,7 @@ describe("readDocument", () => {
     expect(said).not.toContain("CAESIJ");
   });
 
-  it("places every finding inside the file, whatever the file", () => {
+  it("locates every finding inside the file, whatever the file", () => {
     fc.assert(
       fc.property(
         fc.oneof(
@@ -92,7 +92,7 @@ describe("readDocument", () => {
 });
 
 describe("positions", () => {
-  const place = (text: string, offset: number): string => {
+  const position = (text: string, offset: number): string => {
     const yaml = parseYaml("f", text);
     if (!yaml.ok) throw new Error("not YAML");
     const { line, column } = yaml.positions.at(["a"], { offset });
@@ -107,14 +107,14 @@ describe("positions", () => {
     { name: "a block without its last newline", text: "a: |-\n  some\n  words", offset: 5 },
     { name: "a block with inner indentation", text: "a: |\n  some\n    words\n", offset: 7 },
   ])("find a character in $name", ({ text, offset }) => {
-    expect(place(text, offset)).toBe("wo");
+    expect(position(text, offset)).toBe("wo");
   });
 
   it.each([
     { name: "escapes", text: 'a: "so\\u006De words"', offset: 5, begins: '"s' },
     { name: "folded lines", text: "a: >\n  some\n  words\n", offset: 5, begins: ">" },
   ])("fall back to the beginning for $name", ({ text, offset, begins }) => {
-    expect(place(text, offset)).toBe(begins);
+    expect(position(text, offset)).toBe(begins);
   });
 });
 

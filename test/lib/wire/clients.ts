@@ -4,7 +4,7 @@
  */
 import { createPrometheusClient } from "../../../src/alerting/prometheus.ts";
 import { systemClock } from "../../../src/app/system.ts";
-import { createS3Place } from "../../../src/backup/places/s3.ts";
+import { createS3Destination } from "../../../src/backup/destinations/s3.ts";
 import { createAwsKey } from "../../../src/kms/aws.ts";
 import { silentLogger } from "../../../src/lib/logger.ts";
 import { Secret } from "../../../src/lib/secret.ts";
@@ -40,9 +40,16 @@ export const CLIENTS = {
     return async () => await tokens.verify(ID_TOKEN);
   },
   S3: (endpoint: string, { proxies }: Way): SendRequest => {
-    const place = { name: "s3", bucket: "b", prefix: "", suffix: ".snap", region: "us-east-1", forcePathStyle: true };
+    const location = {
+      name: "s3",
+      bucket: "b",
+      prefix: "",
+      suffix: ".snap",
+      region: "us-east-1",
+      forcePathStyle: true,
+    };
     const readCredentials = async () => await Promise.resolve({ accessKeyId: secret, secretAccessKey: secret });
-    const destination = createS3Place({ ...place, endpoint, proxies, readCredentials });
+    const destination = createS3Destination({ ...location, endpoint, proxies, readCredentials });
     return async () => await destination.list(signal);
   },
   KMS: (endpoint: string, { proxies }: Way): SendRequest => {

@@ -17,7 +17,7 @@ export async function makeKey(kid: string, alg = "ES256"): Promise<IssuerKey> {
   return { kid, alg, pair, jwk: { ...(await exportJWK(pair.publicKey)), kid, alg, use: "sig" } };
 }
 
-/** What to put into a token, besides what a good one says, or in its place. Undefined takes a claim away. */
+/** Additions to a valid token, or overrides. Undefined removes a claim. */
 export type TokenParts = {
   readonly claims?: JWTPayload;
   readonly header?: Readonly<Record<string, unknown>>;
@@ -33,7 +33,7 @@ export type Issuer = AsyncDisposable & {
   readonly published: { keys: unknown[]; discovery: Record<string, unknown> };
   /** Paths that were requested, in order. */
   readonly asked: readonly string[];
-  /** Takes the place of the answer to a path. */
+  /** Overrides the response for a path. */
   readonly answer: (path: string, listener: RequestListener) => void;
   readonly sign: (parts?: TokenParts) => Promise<string>;
 };

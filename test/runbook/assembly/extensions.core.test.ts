@@ -12,7 +12,7 @@ const UNSEALED = {
 };
 
 describe("an extension", () => {
-  it("takes the shipped runbook's place, with its alerts and its rank among them", async () => {
+  it("replaces the shipped runbook, with its alerts and its rank among them", async () => {
     const [shipped, extended] = [await load({}, ["sealed-node"]), await load(adding("before-unseal"))].map(
       ({ runbooks }) => runbooks.get("sealed-node"),
     );

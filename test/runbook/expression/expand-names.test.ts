@@ -34,7 +34,7 @@ describe("a name", () => {
     expect(valueOf(text)).toEqual(value);
   });
 
-  it("leaves a later mistake at the place where the author wrote it", () => {
+  it("leaves a later mistake at the position where the author wrote it", () => {
     expect(valueOf("missing + missing + nonsense")).toMatchObject({ ok: false, offset: 20 });
   });
 

@@ -25,9 +25,9 @@ export type DrillOptions = {
   /** Default `0s`, because a drill scrapes whenever it wants to see something. */
   readonly readInterval?: string;
   /** More keys of the configuration file's top level. */
-  readonly config?: (place: { readonly directory: string; readonly cluster: OpenBaoCluster }) => object;
+  readonly config?: (resources: { readonly directory: string; readonly cluster: OpenBaoCluster }) => object;
   /** More keys of the cluster's entry. */
-  readonly entry?: (place: { readonly directory: string; readonly cluster: OpenBaoCluster }) => object;
+  readonly entry?: (resources: { readonly directory: string; readonly cluster: OpenBaoCluster }) => object;
   /** Sets up what the program needs besides the cluster, once the configuration is written. It ends before the cluster. */
   readonly prepare?: (cluster: OpenBaoCluster, settings: Settings) => Promise<AsyncDisposable>;
 };
@@ -151,15 +151,15 @@ async function waitForReadiness({ address }: WholeApp): Promise<void> {
   await waitFor("readiness", async () => ((await fetch(`${address}/-/ready`)).ok ? true : undefined));
 }
 
-type Place = { readonly directory: string; readonly cluster: OpenBaoCluster; readonly slack: SlackStandIn };
+type DrillResources = { readonly directory: string; readonly cluster: OpenBaoCluster; readonly slack: SlackStandIn };
 
-async function writeConfig(place: Place, options: DrillOptions): Promise<string> {
+async function writeConfig(resources: DrillResources, options: DrillOptions): Promise<string> {
   const { addresses, runbooks, config, entry, readInterval = "0s" } = options;
-  const { directory, cluster, slack } = place;
+  const { directory, cluster, slack } = resources;
   const elsewhere = addresses?.(cluster) ?? {};
   await mkdir(join(directory, "backups"));
   const file = join(directory, "sealwatch.yaml");
-  const more: { readonly exporter?: object } = config?.(place) ?? {};
+  const more: { readonly exporter?: object } = config?.(resources) ?? {};
   const text = stringify({
     listen: ANY_PORT,
     store: { path: join(directory, "sealwatch.db") },
@@ -171,7 +171,7 @@ async function writeConfig(place: Place, options: DrillOptions): Promise<string>
         ...(cluster.caFile === "" ? {} : { tls: { caFile: cluster.caFile } }),
         token: { env: "VAULT" },
         backups: [{ name: "local", directory: join(directory, "backups") }],
-        ...entry?.(place),
+        ...entry?.(resources),
       },
     ],
     alertmanager: { token: { env: "WEBHOOK" } },

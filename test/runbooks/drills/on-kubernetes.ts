@@ -33,12 +33,12 @@ export async function startKubernetesDrill(
   options: KubernetesDrillOptions = {},
 ): Promise<KubernetesDrillWorld> {
   await using stack = new AsyncDisposableStack();
-  const place = { namespace: NAMESPACE, statefulSet: clusterOptions.namePrefix ?? "vault" };
+  const location = { namespace: NAMESPACE, statefulSet: clusterOptions.namePrefix ?? "vault" };
   const api = stack.use(await startKubernetesApi());
   const account = await createServiceAccount(api, "sealwatch", "sealwatch");
   const { kubeconfigFile } = account;
-  const podNetwork = await createPodNetwork(place.namespace, place.statefulSet);
-  const reach = { podNetwork, kubeconfigFile, serverName: `{pod}.${place.statefulSet}-internal` };
+  const podNetwork = await createPodNetwork(location.namespace, location.statefulSet);
+  const reach = { podNetwork, kubeconfigFile, serverName: `{pod}.${location.statefulSet}-internal` };
   const prepared = Promise.withResolvers<Pick<KubernetesDrillWorld, "pods" | "grants">>();
   const world = await startDrill(
     { ...clusterOptions, podNetwork },
@@ -46,14 +46,19 @@ export async function startKubernetesDrill(
       ...options,
       entry: (drill) => ({
         ...(options.discovery === false ? listed(drill.cluster, reach) : discovered(drill.cluster, reach)),
-        kubernetes: { ...place, kubeconfigFile, selfHealing: options.pods?.selfHealers ?? [], ...options.kubernetes },
+        kubernetes: {
+          ...location,
+          kubeconfigFile,
+          selfHealing: options.pods?.selfHealers ?? [],
+          ...options.kubernetes,
+        },
         ...options.entry?.(drill),
       }),
       prepare: async (cluster, settings) => {
         const grants = kubernetesGrants(settings, "prod");
         await account.grant(grants);
         const pods = await startPods(api, cluster, {
-          ...place,
+          ...location,
           keepsIps: options.discovery === false,
           ...options.pods,
         });

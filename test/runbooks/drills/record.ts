@@ -30,10 +30,10 @@ export async function endDrill(world: DrillWorld, { ended }: CarriedOut, story: 
   expect(slack.calls().filter(({ ok, error }) => !ok && error !== "ratelimited")).toEqual([]);
   expect(await app.core.store.runs.verify(run.id)).toBeUndefined();
   const stored = await app.core.store.runs.read(run.id);
-  const places = { slack: JSON.stringify(slack.payloads()), log: world.log(), store: JSON.stringify(stored) };
-  for (const [place, text] of Object.entries(places))
+  const outputs = { slack: JSON.stringify(slack.payloads()), log: world.log(), store: JSON.stringify(stored) };
+  for (const [output, text] of Object.entries(outputs))
     for (const [index, secret] of world.secrets().entries())
-      expect({ place, index, leaks: text.includes(secret) }).toEqual({ place, index, leaks: false });
+      expect({ place: output, index, leaks: text.includes(secret) }).toEqual({ place: output, index, leaks: false });
   const { name, ...facts } = story;
   const head = Object.entries(facts).map(([fact, text]) => `- ${fact}: ${text}\n`);
   const timeline = await readExport(app.core, run.id, "markdown");

@@ -123,8 +123,8 @@ describeWith([...needsOf("openbao"), "postgresql"], "OpenBao: upgrade on Kuberne
     await using home = await temporaryDirectory();
     const password = { file: join(home.path, "password") };
     await writeFile(password.file, ROLE.password);
-    const place = { host: postgresql.host, port: postgresql.port, database: await postgresql.createDatabase() };
-    const postgres = { ...place, user: ROLE.user, password, tls: { mode: "disable" } };
+    const connection = { host: postgresql.host, port: postgresql.port, database: await postgresql.createDatabase() };
+    const postgres = { ...connection, user: ROLE.user, password, tls: { mode: "disable" } };
     await using world = await startOldPods("openbao", { config: () => ({ store: { postgres } }) });
     await using doomed = await serveProcess(world.configFile, world.env);
 
@@ -133,7 +133,7 @@ describeWith([...needsOf("openbao"), "postgresql"], "OpenBao: upgrade on Kuberne
       "rolling[0].restart": async (moment) => {
         const startAgain = await world.stopApp();
         await waitFor("the other replica to carry the run", async () => {
-          const rows = await postgresql.execute(place.database, "SELECT text FROM sealwatch.events");
+          const rows = await postgresql.execute(connection.database, "SELECT text FROM sealwatch.events");
           return JSON.stringify(rows).includes(`:${doomed.pid}:`) ? true : undefined;
         });
         await startAgain();

@@ -31,8 +31,8 @@ describe("a replay", () => {
 
   it("gives the same run in one go, event by event, and from any point, whose state stays as it was", () => {
     fc.assert(
-      fc.property(timelines, fc.nat(), (events, place) => {
-        const at = place % (events.length + 1);
+      fc.property(timelines, fc.nat(), (events, position) => {
+        const at = position % (events.length + 1);
         const point = replay(events.slice(0, at));
         const asItWas = structuredClone(point);
         const whole = replay(events);

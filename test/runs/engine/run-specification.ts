@@ -104,7 +104,7 @@ export const reading = (voters = 3, ok = true) =>
     },
   }) as const;
 
-/** Commands that lead, in order, to the named places of the runbook. */
+/** Commands that lead, in order, to the named points of the runbook. */
 export const toManual: RunCommand[] = [
   start,
   { type: "record-check", at: T0 + 1, step: "peers", outcome: { ok: true, value: { down: true } } },

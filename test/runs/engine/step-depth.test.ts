@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { stepDepth, stepPlace } from "../../../src/runs/engine/view.ts";
+import { stepDepth, stepPosition } from "../../../src/runs/engine/view.ts";
 
 describe("where a step stands", () => {
   it.each([
@@ -10,6 +10,6 @@ describe("where a step stands", () => {
     { path: "$cancel.left", depth: 0, place: "on abort" },
   ])("$path is $depth deep: $place", ({ path, depth, place }) => {
     expect(stepDepth(path)).toBe(depth);
-    expect(stepPlace(path)).toBe(place);
+    expect(stepPosition(path)).toBe(place);
   });
 });

@@ -41,7 +41,7 @@ const run = fc
 /** A tampering: what is stored afterwards, and the first sequence that cannot be what it was. */
 type Tampered = Stored & { readonly kind: string; readonly first: number };
 
-const place = fc.nat();
+const position = fc.nat();
 const shortText = fc.string({ minLength: 1, maxLength: 3 });
 const hash = fc.uint8Array({ minLength: 32, maxLength: 32 }).map((bytes) => Buffer.from(bytes).toString("hex"));
 
@@ -67,7 +67,7 @@ const changed = (
 ): readonly ChainEntry[] => entries.map((entry, each) => (each === at(entries, index) ? change(entry) : entry));
 
 const edits: fc.Arbitrary<Tamper> = fc.oneof(
-  fc.record({ index: place, cut: place, put: shortText }).map(({ index, cut, put }) => ({
+  fc.record({ index: position, cut: position, put: shortText }).map(({ index, cut, put }) => ({
     kind: "text",
     edit: (stored: Stored) =>
       changed(stored, index, (entry) => {
@@ -75,22 +75,22 @@ const edits: fc.Arbitrary<Tamper> = fc.oneof(
         return { ...entry, text: entry.text.slice(0, here) + put + entry.text.slice(here + 1) };
       }),
   })),
-  fc.record({ index: place, other: hash }).map(({ index, other }) => ({
+  fc.record({ index: position, other: hash }).map(({ index, other }) => ({
     kind: "hash",
     edit: (stored: Stored) => changed(stored, index, (entry) => ({ ...entry, hash: other })),
   })),
-  fc.record({ index: place, by: fc.integer({ min: 1, max: 9 }) }).map(({ index, by }) => ({
+  fc.record({ index: position, by: fc.integer({ min: 1, max: 9 }) }).map(({ index, by }) => ({
     kind: "sequence",
     edit: (stored: Stored) => changed(stored, index, (entry) => ({ ...entry, sequence: entry.sequence + by })),
   })),
-  fc.record({ index: place, renumber: fc.boolean() }).map(({ index, renumber }) => ({
+  fc.record({ index: position, renumber: fc.boolean() }).map(({ index, renumber }) => ({
     kind: "deletion",
     edit: ({ entries }: Stored) => {
       const left = entries.filter((_, each) => each !== at(entries, index));
       return renumber ? renumbered(left) : left;
     },
   })),
-  fc.record({ left: place, right: place, renumber: fc.boolean() }).map(({ left, right, renumber }) => ({
+  fc.record({ left: position, right: position, renumber: fc.boolean() }).map(({ left, right, renumber }) => ({
     kind: "reordering",
     edit: ({ entries }: Stored) => {
       const [one, two] = [entries[at(entries, left)], entries[at(entries, right)]];
@@ -99,7 +99,7 @@ const edits: fc.Arbitrary<Tamper> = fc.oneof(
       return renumber ? renumbered(all) : all;
     },
   })),
-  fc.record({ from: place, to: place, renumber: fc.boolean() }).map(({ from, to, renumber }) => ({
+  fc.record({ from: position, to: position, renumber: fc.boolean() }).map(({ from, to, renumber }) => ({
     kind: "duplicate",
     edit: ({ entries }: Stored) => {
       const copied = entries[at(entries, from)];
@@ -108,18 +108,18 @@ const edits: fc.Arbitrary<Tamper> = fc.oneof(
       return renumber ? renumbered(all) : all;
     },
   })),
-  fc.record({ keep: place }).map(({ keep }) => ({
+  fc.record({ keep: position }).map(({ keep }) => ({
     kind: "truncation",
     edit: ({ entries }: Stored) => entries.slice(0, at(entries, keep)),
   })),
-  fc.record({ index: place, others: fc.array(text, { minLength: 20, maxLength: 24 }) }).map(({ index, others }) => ({
+  fc.record({ index: position, others: fc.array(text, { minLength: 20, maxLength: 24 }) }).map(({ index, others }) => ({
     kind: "another run's event",
     edit: (stored: Stored) => {
       const stranger = storedRun("R2", [others]).entries;
       return changed(stored, index, (entry) => stranger[entry.sequence - 1] ?? { ...entry, hash: CHAIN_START + "x" });
     },
   })),
-  fc.record({ index: place, put: text }).map(({ index, put }) => ({
+  fc.record({ index: position, put: text }).map(({ index, put }) => ({
     kind: "an event whose own hash was made anew",
     edit: ({ entries }: Stored) => {
       const here = at(entries, index);
@@ -146,8 +146,8 @@ describe("the chain of a timeline", () => {
         seen.set(kind, (seen.get(kind) ?? 0) + 1);
         const found = firstBreak("R1", entries, head);
         // An event that carries a fitting hash of its own is seen at the next one, which was hashed onto the old.
-        const places = kind === "an event whose own hash was made anew" ? [first, first + 1] : [first];
-        expect(places).toContain(found);
+        const positions = kind === "an event whose own hash was made anew" ? [first, first + 1] : [first];
+        expect(positions).toContain(found);
       }),
       { numRuns: TAMPERINGS },
     );
@@ -181,7 +181,7 @@ describe("the chain of a timeline", () => {
 describe("what no chain can find by itself", () => {
   it("is a timeline that was written anew from some event on, with every later hash and the run's own row", () => {
     fc.assert(
-      fc.property(run, place, text, ({ entries, head }, index, put) => {
+      fc.property(run, position, text, ({ entries, head }, index, put) => {
         const here = at(entries, index);
         const before = { version: here, head: entries[here - 1]?.hash ?? CHAIN_START };
         const texts = [`${put} `, ...entries.slice(here + 1).map((entry) => entry.text)];
@@ -197,7 +197,7 @@ describe("what no chain can find by itself", () => {
 
   it("is an end that was cut off together with the run's own row, and a run that is gone with its row", () => {
     fc.assert(
-      fc.property(run, place, ({ entries, head }, keep) => {
+      fc.property(run, position, ({ entries, head }, keep) => {
         const left = entries.slice(0, at(entries, keep));
         const cut = { version: left.length, head: left.at(-1)?.hash ?? CHAIN_START };
         expect(firstBreak("R1", left, cut)).toBeUndefined();

@@ -132,16 +132,16 @@ function wholeTimelines(victim: () => Victim, numRuns: number): void {
     );
   });
 
-  it("finds any two events that changed places, at the first of them", async () => {
+  it("finds any two events that were swapped, at the first of them", async () => {
     await fc.assert(
       fc.asyncProperty(anySequence, anySequence, async (left, right) => {
         fc.pre(left !== right);
-        const places = new Map([
+        const positions = new Map([
           [left, right],
           [right, left],
         ]);
         const found = await verifyAfter(victim(), (entries) =>
-          entries.map((entry) => ({ ...entry, sequence: places.get(entry.sequence) ?? entry.sequence })),
+          entries.map((entry) => ({ ...entry, sequence: positions.get(entry.sequence) ?? entry.sequence })),
         );
         expect(found).toBe(Math.min(left, right));
       }),

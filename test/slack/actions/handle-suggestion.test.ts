@@ -24,8 +24,8 @@ const picking = (value: string, user = "U0ALICE"): SuggestionRequest => ({
 
 /** What Slack sends when somebody types in a field of the form; `chosen` is the cluster that is chosen in it. */
 function filling(bot: Bot, blockId: string, value: string, chosen?: string): SuggestionRequest {
-  const place = { channel: "C1", threadTs: undefined };
-  const form = startRunModal({ runbook, inputs: {}, clusters: bot.clusters, place, alertGroup: undefined });
+  const location = { channel: "C1", threadTs: undefined };
+  const form = startRunModal({ runbook, inputs: {}, clusters: bot.clusters, location, alertGroup: undefined });
   const values =
     chosen === undefined
       ? {}

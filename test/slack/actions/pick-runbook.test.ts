@@ -7,14 +7,14 @@ import { catalogOf, fakeBot } from "../fake-bot.ts";
 import { identify } from "../memory.ts";
 import { runbook } from "../timeline.ts";
 
-const place = { channel: "C1", threadTs: undefined };
+const location = { channel: "C1", threadTs: undefined };
 
 const click = (change: Partial<Click>): Click => ({
   identify: async () => await identify("U0ALICE"),
   slackId: "U0ALICE",
   value: "",
   triggerId: "T1",
-  place,
+  location,
   ...change,
 });
 
@@ -60,7 +60,7 @@ describe("another cluster in the form", () => {
     runbook,
     inputs: {},
     clusters: [],
-    place,
+    location,
     alertGroup: "alert:abc",
     digest: "ab".repeat(32),
     how: { dryRun: true, drill: false },

@@ -10,7 +10,7 @@ import { clean } from "../../../src/slack/render/mrkdwn.ts";
 import { runbook } from "../timeline.ts";
 import { clusterOf } from "../world.ts";
 
-const place = { channel: "C1", threadTs: undefined };
+const location = { channel: "C1", threadTs: undefined };
 const SECRET = "xoxb-000000000000";
 const text = fc.oneof(
   fc.constantFrom(
@@ -29,7 +29,7 @@ const name = fc.oneof(text, fc.string({ minLength: 1, maxLength: 90 }));
 
 const render = (form: Partial<StartRunForm>): types.ModalView =>
   fitView(
-    clean(startRunModal({ runbook, inputs: {}, clusters: [], place, alertGroup: undefined, ...form })),
+    clean(startRunModal({ runbook, inputs: {}, clusters: [], location, alertGroup: undefined, ...form })),
   ) satisfies types.ModalView;
 
 const inputsOf = (view: types.ModalView): readonly types.InputBlock[] =>

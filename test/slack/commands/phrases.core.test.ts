@@ -227,7 +227,7 @@ describe("buttons", () => {
   it("carry the typed node and --dry-run into the form", async () => {
     const bot = botWith();
     const [value = ""] = buttonsOf(await type(bot, "runbook vault-1 --dry-run"));
-    const click = { value, triggerId: "T2", slackId: "U0ALICE", place: { channel: CHANNEL, threadTs: undefined } };
+    const click = { value, triggerId: "T2", slackId: "U0ALICE", location: { channel: CHANNEL, threadTs: undefined } };
     await pickRunbook(bot, click as Parameters<typeof pickRunbook>[1]);
     expect(prefilled(bot)).toEqual(["prod", "vault-1", "dry-run"]);
   });

@@ -224,13 +224,14 @@ describe("/vault", () => {
     expect(bot.runs.asked).toEqual([]);
   });
 
-  it("names a broken runbook with its place, and says why exactly that one cannot be started", async () => {
+  it("names a broken runbook with its position, and says why exactly that one cannot be started", async () => {
     const files = { isLoaded: () => true, broken: () => [BROKEN] };
     const bot = fakeBot({ catalog: catalogOf(runbookOf("sealed-node")), files });
-    const place = "`lost-peer` cannot be started: `runbooks/lost-peer.yaml:12:3: unknown key ʹstpesʹ (unknown-key)`";
-    expect(await type(bot, "runbook")).toContain(place);
+    const explanation =
+      "`lost-peer` cannot be started: `runbooks/lost-peer.yaml:12:3: unknown key ʹstpesʹ (unknown-key)`";
+    expect(await type(bot, "runbook")).toContain(explanation);
     expect(await type(bot, "runbook list")).toContain("`sealed-node`");
-    expect(await type(bot, "runbook lost-peer prod vault-2")).toContain(place);
+    expect(await type(bot, "runbook lost-peer prod vault-2")).toContain(explanation);
     expect(await type(bot, "runbook lost-quorum")).toContain("There is no runbook");
     expect(bot.runs.started).toEqual([]);
   });

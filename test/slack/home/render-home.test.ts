@@ -193,9 +193,9 @@ describe("what there is to know", () => {
       "`unread` cannot be read: no answer in 5s",
       "`fresh-one`",
     ];
-    const places = order.map((text) => page.indexOf(text));
-    expect(places.every((at) => at > 0)).toBe(true);
-    expect(places).toEqual([...places].sort((left, right) => left - right));
+    const positions = order.map((text) => page.indexOf(text));
+    expect(positions.every((at) => at > 0)).toBe(true);
+    expect(positions).toEqual([...positions].sort((left, right) => left - right));
     expect(page).toContain("older than the allowed 1d");
   });
 
@@ -304,7 +304,7 @@ describe("a night with everything at once", () => {
 });
 
 describe("a broken runbook", () => {
-  it("is named in Home with its place", async () => {
+  it("is named in Home with its position", async () => {
     const finding = { file: "notes.yaml", line: 3, column: 8, rule: "invalid-value", message: "no steps" };
     const broken = [{ id: "notes", file: "notes.yaml", alerts: [], findings: [finding] }];
     const given = homeWorld({ files: { isLoaded: () => true, broken: () => broken } });

@@ -3,7 +3,7 @@ import type { Chart } from "../../../src/lib/chart.ts";
 import type { LogFacts, Logger } from "../../../src/lib/logger.ts";
 import { Secret } from "../../../src/lib/secret.ts";
 import type { Wanted } from "../../../src/slack/render/content.ts";
-import type { Outgoing, Place } from "../../../src/slack/outgoing.ts";
+import type { Outgoing, MessageLocation } from "../../../src/slack/outgoing.ts";
 import {
   createAttachments,
   type Attached,
@@ -26,7 +26,7 @@ export type AttachmentsWorld = AsyncDisposable & {
   /** Charts as they came to be drawn. */
   readonly rendered: readonly Chart[];
   /** A thread in Slack. */
-  readonly place: Place;
+  readonly location: MessageLocation;
   readonly pass: (milliseconds: number) => void;
   /** Another replica over the same store. */
   readonly another: (change?: Partial<AttachmentsOptions>) => Attachments;
@@ -74,7 +74,7 @@ export async function openAttachments({ scopes, ...change }: WorldChange = {}): 
     logger,
     ...change,
   };
-  const place: Place = { channel: CHANNEL, threadTs: root };
+  const location: MessageLocation = { channel: CHANNEL, threadTs: root };
   const attachments = createAttachments(options);
   return {
     slack,
@@ -83,17 +83,17 @@ export async function openAttachments({ scopes, ...change }: WorldChange = {}): 
     messages,
     logs,
     rendered,
-    place,
+    location,
     pass: (milliseconds) => void (now += milliseconds),
     another: (again = {}) => createAttachments({ ...options, ...again }),
     settle: async (wanted, by = attachments) => {
       const last = performance.now() + 20_000;
-      let attached = await by.resolve(wanted, place);
+      let attached = await by.resolve(wanted, location);
       while (attached.againMs !== undefined) {
         if (performance.now() > last) throw new Error("the message never got all it can have");
         await new Promise((resolve) => setImmediate(resolve));
         now += attached.againMs;
-        attached = await by.resolve(wanted, place);
+        attached = await by.resolve(wanted, location);
       }
       return attached;
     },

@@ -46,7 +46,7 @@ const countCalls = (calls: readonly { readonly method: string }[], method: strin
 describe("attaching images to a message", () => {
   it("returns the message at once without them, and with them on a later call", async () => {
     await using world = await openAttachments();
-    const first = await world.attachments.resolve(withChart, world.place);
+    const first = await world.attachments.resolve(withChart, world.location);
     expect(first).toEqual({ text: "counted", blocks: withChart.blocks, againMs: 1000 });
     const { text, blocks, againMs } = await world.settle(withChart);
     const [file] = world.slack.files();
@@ -64,15 +64,15 @@ describe("attaching images to a message", () => {
     await using world = await openAttachments();
     const content = await world.settle(withChart);
     expect(world.slack.files()).toMatchObject([{ name: "chart.png", title: "Leases", channels: [], bytes: PNG }]);
-    const ts = await world.outgoing.post(world.place, [withChart.key], content, false);
+    const ts = await world.outgoing.post(world.location, [withChart.key], content, false);
     expect(world.slack.messages().find((message) => message.ts === ts)?.blocks).toHaveLength(2);
   });
 
   it("waits for no drawing", async () => {
     const endless = new Promise<Uint8Array>(() => {});
     await using world = await openAttachments({ renderChart: async () => await endless });
-    expect(await world.attachments.resolve(withChart, world.place)).toMatchObject({ againMs: 1000 });
-    expect(await world.attachments.resolve(withChart, world.place)).toMatchObject({ againMs: 1000 });
+    expect(await world.attachments.resolve(withChart, world.location)).toMatchObject({ againMs: 1000 });
+    expect(await world.attachments.resolve(withChart, world.location)).toMatchObject({ againMs: 1000 });
   });
 
   it("draws and uploads each chart once, however often and by whichever replica it is requested", async () => {
@@ -83,7 +83,7 @@ describe("attaching images to a message", () => {
       world.settle(wantedWith({ key: "run:R1/end", charts: [chart] })),
     ]);
     const other = world.another();
-    const content = await other.resolve(withChart, world.place);
+    const content = await other.resolve(withChart, world.location);
     expect(imagesOf(content.blocks)).toHaveLength(1);
     expect(content.againMs).toBeUndefined();
     expect(world.rendered).toHaveLength(1);
@@ -106,15 +106,15 @@ describe("attaching images to a message", () => {
     expect(stored).toMatchObject({ digest: "uploaded", ts: world.slack.files()[0]?.id });
     // Uploaded by this process just now: it is not shown yet, although it is there.
     await using young = await openAttachments();
-    let content = await young.attachments.resolve(withChart, young.place);
+    let content = await young.attachments.resolve(withChart, young.location);
     while (young.slack.files().length === 0 || content.againMs === 1000) {
       await new Promise((resolve) => setImmediate(resolve));
-      content = await young.attachments.resolve(withChart, young.place);
+      content = await young.attachments.resolve(withChart, young.location);
     }
     expect(content.againMs).toBe(1500);
     expect(imagesOf(content.blocks)).toEqual([]);
     young.pass(1500);
-    expect(imagesOf((await young.attachments.resolve(withChart, young.place)).blocks)).toHaveLength(1);
+    expect(imagesOf((await young.attachments.resolve(withChart, young.location)).blocks)).toHaveLength(1);
   });
 
   it("shows at most three images", async () => {
@@ -201,7 +201,7 @@ describe("omitting an image", () => {
     world.slack.down();
     let away = 0;
     while (away < 10 * 60_000) {
-      const { againMs = 0, blocks } = await world.attachments.resolve(wanted, world.place);
+      const { againMs = 0, blocks } = await world.attachments.resolve(wanted, world.location);
       expect(imagesOf(blocks)).toEqual([]);
       expect(againMs).toBeGreaterThan(0);
       expect(againMs).toBeLessThanOrEqual(60_000);
@@ -225,10 +225,10 @@ describe("omitting an image", () => {
   it("waits as long as Slack says", async () => {
     await using world = await openAttachments();
     world.slack.failNext(upload("getUploadURLExternal"), { status: 429, retryAfter: 30 });
-    let content = await world.attachments.resolve(withChart, world.place);
+    let content = await world.attachments.resolve(withChart, world.location);
     while (content.againMs === 1000) {
       await new Promise((resolve) => setImmediate(resolve));
-      content = await world.attachments.resolve(withChart, world.place);
+      content = await world.attachments.resolve(withChart, world.location);
     }
     expect(content.againMs).toBe(30_000);
     expect(imagesOf((await world.settle(withChart)).blocks)).toHaveLength(1);
@@ -239,15 +239,15 @@ describe("omitting an image", () => {
     await world.settle(withChart);
     const waits: (number | undefined)[] = [];
     for (let time = 0; time < 5; time++) {
-      const againMs = await world.attachments.refused(withChart, world.place);
+      const againMs = await world.attachments.refused(withChart, world.location);
       waits.push(againMs);
-      expect(imagesOf((await world.attachments.resolve(withChart, world.place)).blocks)).toEqual([]);
+      expect(imagesOf((await world.attachments.resolve(withChart, world.location)).blocks)).toEqual([]);
       world.pass(againMs ?? 0);
       if (againMs !== undefined)
-        expect(imagesOf((await world.attachments.resolve(withChart, world.place)).blocks)).toHaveLength(1);
+        expect(imagesOf((await world.attachments.resolve(withChart, world.location)).blocks)).toHaveLength(1);
     }
     expect(waits).toEqual([3000, 6000, 12_000, 24_000, undefined]);
-    expect(await world.another().resolve(withChart, world.place)).toEqual({
+    expect(await world.another().resolve(withChart, world.location)).toEqual({
       text: "counted",
       blocks: withChart.blocks,
       againMs: undefined,
@@ -259,7 +259,7 @@ describe("omitting an image", () => {
     const broken = world.another({
       messages: { ...world.messages, get: async () => await Promise.reject(new Error("the disk is away")) },
     });
-    expect(await broken.resolve(withChart, world.place)).toMatchObject({ againMs: 5000 });
+    expect(await broken.resolve(withChart, world.location)).toMatchObject({ againMs: 5000 });
     world.messages.failPuts = 1;
     expect(imagesOf((await world.settle(withChart)).blocks)).toHaveLength(1);
   });
@@ -272,7 +272,7 @@ describe("uploading a file", () => {
     await using world = await openAttachments();
     await Promise.all([world.settle(withFile), world.settle(withFile)]);
     await world.settle(withFile, world.another());
-    const { channel, threadTs } = world.place;
+    const { channel, threadTs } = world.location;
     const files = world.slack.files();
     expect(files).toMatchObject([{ name: "leases.txt", channels: [channel], threadTs, snippetType: "text" }]);
     expect(new TextDecoder().decode(files[0]?.bytes)).toBe("one\ntwo\n");
@@ -300,7 +300,7 @@ describe("uploading a file", () => {
     for (let time = 0; time < 9; time++) world.slack.failNext(upload("completeUploadExternal"), "after-effect");
     await world.settle(withFile);
     expect(world.slack.files()).toHaveLength(2);
-    expect(await world.attachments.resolve(withFile, world.place)).toMatchObject({ againMs: undefined });
+    expect(await world.attachments.resolve(withFile, world.location)).toMatchObject({ againMs: undefined });
   });
 
   it("uploads it once more when the process died in between", async () => {
@@ -318,7 +318,7 @@ describe("uploading a file", () => {
   it("uploads it once more when nobody knows how it ended and Slack was away after that", async () => {
     await using world = await openAttachments();
     world.slack.failNext(upload("completeUploadExternal"), { status: 503 });
-    await world.attachments.resolve(withFile, world.place);
+    await world.attachments.resolve(withFile, world.location);
     while (world.logs.length === 0) await new Promise((resolve) => setImmediate(resolve));
     for (let time = 0; time < 60; time++) world.slack.failNext("auth.test", { status: 503 });
     await world.settle(withFile);
@@ -346,8 +346,8 @@ describe("uploading a file", () => {
 
   it("leaves the file of a message without a thread out", async () => {
     await using world = await openAttachments();
-    const place = { ...world.place, threadTs: undefined };
-    expect(await world.attachments.resolve(withFile, place)).toMatchObject({ againMs: undefined });
+    const location = { ...world.location, threadTs: undefined };
+    expect(await world.attachments.resolve(withFile, location)).toMatchObject({ againMs: undefined });
     expect(world.slack.files()).toEqual([]);
   });
 });
@@ -376,7 +376,7 @@ describe("keeping secrets out of images and files", () => {
       file: { name: `${canary}.txt`, text: `token ${canary}\nand share ${"5f".repeat(32)}\n` },
     });
     const content = await world.settle(wanted);
-    await world.outgoing.post(world.place, [wanted.key], content, false);
+    await world.outgoing.post(world.location, [wanted.key], content, false);
     expect(JSON.stringify(world.rendered)).not.toContain("A1b2C3d4");
     expect(JSON.stringify(world.rendered)).toContain("redacted Vault token");
     expect(JSON.stringify(content)).not.toContain("A1b2C3d4");

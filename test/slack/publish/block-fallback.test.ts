@@ -52,13 +52,13 @@ describe("an app that may not use newer blocks", () => {
 describe("a message that Slack refuses for another block", () => {
   it("is not sent again, and its newer blocks stay in use", async () => {
     await using world = await openPress({ still: true });
-    const place = { channel: CHANNEL, threadTs: undefined };
+    const location = { channel: CHANNEL, threadTs: undefined };
     const header = { type: "header", text: { type: "plain_text", text: "Leases" } } as const;
     const image = { type: "image", slack_file: { id: "F0MISSING" }, alt_text: "a chart" } as const;
-    await expect(world.outgoing.post(place, ["a"], { text: "a", blocks: [header, image] }, false)).rejects.toThrow(
+    await expect(world.outgoing.post(location, ["a"], { text: "a", blocks: [header, image] }, false)).rejects.toThrow(
       "invalid_blocks",
     );
-    await world.outgoing.post(place, ["a"], { text: "a", blocks: [header] }, false);
+    await world.outgoing.post(location, ["a"], { text: "a", blocks: [header] }, false);
     expect(refusals(world)).toHaveLength(1);
     expect(world.slack.messages()[0]?.blocks).toMatchObject([{ type: "header" }]);
   });

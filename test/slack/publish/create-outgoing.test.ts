@@ -12,7 +12,7 @@ import { APP_TOKEN, BOT_TOKEN, CHANNEL } from "../world.ts";
 
 const USER_TOKEN = "xoxp-000000000000-made-up-canary";
 const CANARY = "hvs.madeupmadeupmadeupmadeupcanary";
-const PLACE = { channel: CHANNEL, threadTs: undefined };
+const LOCATION = { channel: CHANNEL, threadTs: undefined };
 
 type Heard = { readonly method: string; readonly result: string };
 
@@ -48,7 +48,7 @@ async function open(change: Partial<OutgoingOptions> = {}): Promise<Desk> {
 describe("what goes out", () => {
   it("loses what looks like a secret, in every text", async () => {
     await using desk = await open();
-    const ts = await desk.outgoing.post(PLACE, ["k"], say(`the token is ${CANARY}`), false);
+    const ts = await desk.outgoing.post(LOCATION, ["k"], say(`the token is ${CANARY}`), false);
     await desk.outgoing.update(CHANNEL, ts, say(`still ${CANARY}`));
     await desk.outgoing.direct("U0ALICE", say(`for you ${CANARY}`));
     await desk.outgoing.publishHome("U0ALICE", { type: "home", blocks: [...say(`at home ${CANARY}`).blocks] });
@@ -59,7 +59,7 @@ describe("what goes out", () => {
 
   it("is counted by method and result", async () => {
     await using desk = await open();
-    const ts = await desk.outgoing.post(PLACE, ["k"], say("hello"), false);
+    const ts = await desk.outgoing.post(LOCATION, ["k"], say("hello"), false);
     await desk.outgoing.permalink(CHANNEL, ts);
     desk.slack.failNext("chat.update", { status: 429, retryAfter: 3 });
     await expect(desk.outgoing.update(CHANNEL, ts, say("a"))).rejects.toThrow("rate-limit");
@@ -79,7 +79,7 @@ describe("what goes out", () => {
     await using desk = await open();
     for (const fault of [{ status: 500 }, "drop-after-effect", { status: 429, retryAfter: 1 }] as const) {
       desk.slack.failNext("chat.postMessage", fault);
-      await expect(desk.outgoing.post(PLACE, ["k"], say("hello"), false)).rejects.toMatchObject({
+      await expect(desk.outgoing.post(LOCATION, ["k"], say("hello"), false)).rejects.toMatchObject({
         code: expect.stringMatching(/^slack_webapi_/u),
       });
     }
@@ -90,7 +90,7 @@ describe("what goes out", () => {
     await using desk = await open();
     desk.slack.failNext("chat.postMessage", "silent");
     const error: unknown = await desk.outgoing
-      .post(PLACE, ["k"], say("hello"), false)
+      .post(LOCATION, ["k"], say("hello"), false)
       .catch((thrown: unknown) => thrown);
     expect(sortSlackError(error).kind).toBe("uncertain");
   });
@@ -99,18 +99,18 @@ describe("what goes out", () => {
 describe("our own messages", () => {
   it("are found by their keys, in the channel and in a thread, also where one post stands for several", async () => {
     await using desk = await open();
-    const root = await desk.outgoing.post(PLACE, ["root"], say("root"), false);
+    const root = await desk.outgoing.post(LOCATION, ["root"], say("root"), false);
     const reply = await desk.outgoing.post({ channel: CHANNEL, threadTs: root }, ["one", "two"], say("news"), false);
-    expect([...(await desk.outgoing.findKeys(PLACE, 0))]).toEqual([["root", root]]);
+    expect([...(await desk.outgoing.findKeys(LOCATION, 0))]).toEqual([["root", root]]);
     const inThread = await desk.outgoing.findKeys({ channel: CHANNEL, threadTs: root }, 0);
     expect(Object.fromEntries(inThread)).toMatchObject({ one: reply, two: reply });
   });
 
   it("are found as the newest of a key", async () => {
     await using desk = await open();
-    await desk.outgoing.post(PLACE, ["k"], say("old"), false);
-    const next = await desk.outgoing.post(PLACE, ["k"], say("new"), false);
-    expect((await desk.outgoing.findKeys(PLACE, 0)).get("k")).toBe(next);
+    await desk.outgoing.post(LOCATION, ["k"], say("old"), false);
+    const next = await desk.outgoing.post(LOCATION, ["k"], say("new"), false);
+    expect((await desk.outgoing.findKeys(LOCATION, 0)).get("k")).toBe(next);
   });
 });
 
@@ -124,9 +124,9 @@ describe("the other calls", () => {
 
   it("upload a file into a thread, byte for byte, and the token stays with Slack's API", async () => {
     await using desk = await open();
-    const root = await desk.outgoing.post(PLACE, ["root"], say("root"), false);
+    const root = await desk.outgoing.post(LOCATION, ["root"], say("root"), false);
     const bytes = new TextEncoder().encode("line 1\nline 2\n");
-    const share = { place: { channel: CHANNEL, threadTs: root }, comment: "the log" };
+    const share = { location: { channel: CHANNEL, threadTs: root }, comment: "the log" };
     const { id } = await desk.outgoing.upload({ name: "log.txt", title: "Log", bytes, snippetType: "text" }, share);
     const [file] = desk.slack.files();
     expect(file).toMatchObject({ id, name: "log.txt", title: "Log", threadTs: root });

@@ -19,7 +19,7 @@ function drain(lane: Lane, rank: Rank, now: number): number {
 }
 
 describe("the lane of posts in a channel", () => {
-  it("lets a short burst through, keeps two places for gates, and then takes one a second", () => {
+  it("lets a short burst through, keeps two slots for gates, and then takes one a second", () => {
     const lane = createLanes()(postLane("C1"));
     expect(drain(lane, 2, 1000)).toBe(3);
     expect(drain(lane, 0, 1000)).toBe(2);
@@ -49,7 +49,7 @@ describe("any lane", () => {
   it.each([
     { name: "of posts", lane: bucketLane({ perSecond: 1, burst: 1, reserve: 0 }) },
     { name: "of edits", lane: windowLane({ most: 1, reserve: 0, windowMs: 61_000 }) },
-  ])("$name has its place back when no call was made", ({ lane }) => {
+  ])("$name gets its slot back when no call was made", ({ lane }) => {
     const giveBack = lane.take(1000);
     expect(lane.freeAt(0, 1000)).toBeGreaterThan(1000);
     giveBack();

@@ -3,7 +3,7 @@ import { createLedger, createRecent, isGivenUp, isInsteadOf, postedIn } from "..
 import { memoryMessages } from "../memory.ts";
 import { T0 } from "../timeline.ts";
 
-const place = { channel: "C1", threadTs: "1.0" };
+const location = { channel: "C1", threadTs: "1.0" };
 const message = (key: string) => ({ key, channel: "C1", ts: "1.1", digest: "d" });
 
 function openLedger() {
@@ -17,20 +17,20 @@ function openLedger() {
 describe("the ledger", () => {
   it("says in the store, before a message is posted, where it may be in slack and since when", async () => {
     const { ledger } = openLedger();
-    await ledger.begin("run:R1/end", place, undefined);
+    await ledger.begin("run:R1/end", location, undefined);
     await ledger.begin("run:R1/card", { channel: "C1", threadTs: undefined }, undefined);
     const records = [...(await ledger.records("run:R1/")).values()];
     expect(records.map(({ ts }) => ts)).toEqual([undefined, undefined]);
     expect(records.map(postedIn)).toEqual([
-      { place, since: T0 },
-      { place: { channel: "C1", threadTs: undefined }, since: T0 },
+      { location, since: T0 },
+      { location: { channel: "C1", threadTs: undefined }, since: T0 },
     ]);
   });
 
   it("lets nothing be posted that the store has not heard of", async () => {
     const { ledger, messages } = openLedger();
     messages.failPuts = 1;
-    await expect(ledger.begin("run:R1/card", place, undefined)).rejects.toThrow("the disk is full");
+    await expect(ledger.begin("run:R1/card", location, undefined)).rejects.toThrow("the disk is full");
   });
 
   it("stores what the store could not take before it reads again", async () => {
@@ -52,12 +52,12 @@ describe("the ledger", () => {
       expect([attempt, record.ts, isInsteadOf(record)]).toEqual([attempt, undefined, true]);
       const found = ["1000.000004", "1000.000005", "1000.000006"];
       expect(found.map((ts) => isGivenUp(record, ts))).toEqual([true, true, false]);
-      await ledger.begin(old.key, place, record);
+      await ledger.begin(old.key, location, record);
     }
     expect(isGivenUp(message("run:R1/card"), "0.1")).toBe(false);
   });
 
-  it("does not give up a message in whose place another stands", async () => {
+  it("does not give up a message that has been replaced", async () => {
     const { ledger, messages } = openLedger();
     const next = { ...message("run:R1/card"), ts: "2.2" };
     await ledger.remember(next);

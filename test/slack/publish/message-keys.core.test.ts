@@ -27,7 +27,7 @@ describe.each([
   ["channel", undefined],
   ["thread", "1.0"],
 ])("findKeys in a %s", (_kind, threadTs) => {
-  const place = { channel: "C1", threadTs };
+  const location = { channel: "C1", threadTs };
 
   /** One post in each second from 1000 to 3999, with that second as its key. */
   function busy() {
@@ -48,7 +48,7 @@ describe.each([
   }
 
   it.each([3990, 3100])("finds every post from second %i on, and no older one", async (from) => {
-    const found = await findKeys(busy().read, place, from - 0.5);
+    const found = await findKeys(busy().read, location, from - 0.5);
 
     expect([...found.keys()].toSorted()).toEqual(Array.from({ length: 4000 - from }, (_, index) => `${from + index}`));
   });
@@ -56,7 +56,7 @@ describe.each([
   it("does not page through the history for a recent post", async () => {
     const { read, asked: requests } = busy();
 
-    await findKeys(read, place, 3990);
+    await findKeys(read, location, 3990);
 
     expect(requests).toHaveLength(threadTs === undefined ? 1 : 2);
   });
@@ -65,7 +65,7 @@ describe.each([
     const metadata = { event_type: METADATA_TYPE, event_payload: { key: "card" } };
     const read: ReadPage = async () => ({ messages: [{ ts: "2000.1", metadata }] });
 
-    expect([...(await findKeys(read, place, 1999))]).toEqual([["card", "2000.1"]]);
-    expect([...(await findKeys(read, place, 2001))]).toEqual([]);
+    expect([...(await findKeys(read, location, 1999))]).toEqual([["card", "2000.1"]]);
+    expect([...(await findKeys(read, location, 2001))]).toEqual([]);
   });
 });

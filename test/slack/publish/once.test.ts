@@ -79,9 +79,9 @@ describe("a message is posted once", () => {
   it("when a card was deleted, and Slack says so of one of its threads after another card is there", async () => {
     await using world = await openPress({ still: true });
     const late = Promise.withResolvers<void>();
-    const post: typeof world.outgoing.post = async (place, keys, ...rest) => {
+    const post: typeof world.outgoing.post = async (location, keys, ...rest) => {
       try {
-        return await world.outgoing.post(place, keys, ...rest);
+        return await world.outgoing.post(location, keys, ...rest);
       } catch (error) {
         if (keys.includes("run:R2/note:0")) await late.promise;
         throw error;

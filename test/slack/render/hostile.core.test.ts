@@ -143,20 +143,20 @@ describe("whatever is in a run", () => {
   });
 
   it("every form of it is taken by Slack, and nothing foreign in it works", () => {
-    const place = { channel: "C1", threadTs: "1.000100" };
+    const location = { channel: "C1", threadTs: "1.000100" };
     fc.assert(
       fc.property(hostile, (foreign) => {
         const run = openRun([begun(foreign), ...gateOpened(foreignGate(foreign))]);
         const [record] = run.gates;
         if (record === undefined) throw new Error("the run has no gate");
-        expectHarmlessView(confirmGateModal({ run, gate: record.gate, place, now: T0 }));
-        expectHarmlessView(breakGlassModal({ run, gate: record.gate }, place));
+        expectHarmlessView(confirmGateModal({ run, gate: record.gate, location, now: T0 }));
+        expectHarmlessView(breakGlassModal({ run, gate: record.gate }, location));
         expectHarmlessView(
-          reasonModal({ callbackId: VIEWS.abort, title: "Abort the run", ask: "Why?", run, what: "", place }),
+          reasonModal({ callbackId: VIEWS.abort, title: "Abort the run", ask: "Why?", run, what: "", location }),
         );
         const asking = openRun([begun(foreign), ...asked({ type: "enum", options: [orX(foreign)] })]);
         if (asking.phase.name === "asking")
-          expectHarmlessView(answerModal({ run: asking, phase: asking.phase, clusters: [], place }));
+          expectHarmlessView(answerModal({ run: asking, phase: asking.phase, clusters: [], location }));
       }),
       { numRuns: 100 },
     );

@@ -74,8 +74,8 @@ function open(role: Actor["role"] = "responder") {
   return { ...fake, bot, silencer, held, time, submit, card, notices };
 }
 
-const preselected = ({ alert, place }: Choices): string | undefined =>
-  alert.first && place.first && formatMatchers({ matchers: [...alert.first.matchers, ...place.first.matchers] });
+const preselected = ({ alert, scope }: Choices): string | undefined =>
+  alert.first && scope.first && formatMatchers({ matchers: [...alert.first.matchers, ...scope.first.matchers] });
 
 describe("the form for a silence", () => {
   it.each<{ name: string; alerts: readonly AlertFact[]; matchers: string | undefined }>([

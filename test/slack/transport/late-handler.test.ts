@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { createLateHandler } from "../../../src/slack/transport/transport.ts";
 import { serve } from "./serve.ts";
 
-describe("the place where the bot will be", () => {
+describe("the placeholder for the bot's handler", () => {
   it("makes Slack retry until the bot has started", async () => {
     const late = createLateHandler();
     await using served = await serve(late.handle);

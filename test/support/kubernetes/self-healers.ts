@@ -60,7 +60,7 @@ const KINDS: Readonly<Record<SelfHealer["kind"], Kind>> = {
   },
 };
 
-function placeOf({ kind, namespace }: SelfHealer) {
+function locationOf({ kind, namespace }: SelfHealer) {
   const { apiGroup, resource } = SELF_HEALER_RESOURCES[kind];
   const plural = resource.replace("/scale", "");
   const apiVersion = `${apiGroup}/${KINDS[kind].version}`;
@@ -68,13 +68,13 @@ function placeOf({ kind, namespace }: SelfHealer) {
 }
 
 /** The path of the object in the API. */
-export const selfHealerPath = (healer: SelfHealer): string => `${placeOf(healer).collection}/${healer.name}`;
+export const selfHealerPath = (healer: SelfHealer): string => `${locationOf(healer).collection}/${healer.name}`;
 
 /** Creates the object, switched on, with a definition of its resource that accepts any fields. */
 export async function installSelfHealer(release: Release, healer: SelfHealer): Promise<void> {
   const { api } = release;
   const { kind, version, spec, marks } = KINDS[healer.kind];
-  const { apiGroup, plural, apiVersion, collection } = placeOf(healer);
+  const { apiGroup, plural, apiVersion, collection } = locationOf(healer);
   await ensureNamespace(api, healer.namespace);
   if (healer.kind !== "operator") {
     const schema = { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } };

@@ -31,11 +31,11 @@ function evaluateDestination({ config, listing }: BackupExam, { at, evaluation }
       `${name}: ${listing.failure.message}`,
       "if `sealwatch serve` runs on another machine or as another user, run doctor there",
     );
-  const place = { destination: name, intervalMs: interval, found: foundIn(listing.value) };
-  const stale = whyStale(place, at);
+  const destination = { destination: name, intervalMs: interval, found: foundIn(listing.value) };
+  const stale = whyStale(destination, at);
   const { report, doubt, verification, ignored } = listing.value;
   if (report !== undefined) return evaluateReport(name, report, { stale, at });
-  const broken = whyBroken(place, at);
+  const broken = whyBroken(destination, at);
   const seen = [
     stale ?? describeFresh(name, listing.value, at),
     opaque === true ? undefined : describeVerification(listing.value, committedIndexOf(evaluation)),
@@ -66,16 +66,16 @@ function adviceOnDoubt(doubt: Doubt, inspect: string): string {
 }
 
 /** Says nothing of a cluster that was never drilled and is not meant to be. */
-function evaluateDrills({ config, backups: places, at }: ClusterExam): readonly Verdict[] {
+function evaluateDrills({ config, backups: destinations, at }: ClusterExam): readonly Verdict[] {
   const command = (name: string): string => `\`sealwatch drill restore --from ${name}\``;
-  const recorded = places.flatMap(({ config: { name }, lastDrill }) => {
+  const recorded = destinations.flatMap(({ config: { name }, lastDrill }) => {
     if (lastDrill === undefined || lastDrill === "never") return [];
     const seen = `${name}: ${describeLastDrill(lastDrill, at)}`;
     return lastDrill.passed ? ok(seen) : warning(seen, `Remove the cause, then run ${command(name)}.`);
   });
   const every = config.restoreDrill?.every;
-  if (every === undefined || places.length === 0) return recorded;
-  const drills = places.map(({ lastDrill }) => lastDrill);
+  if (every === undefined || destinations.length === 0) return recorded;
+  const drills = destinations.map(({ lastDrill }) => lastDrill);
   if (drills.includes(undefined))
     return [warning("the last restore drill is not known", "run doctor where it can read the server's store")];
   if (!isDrillOverdue(drills, every, at)) return recorded;

@@ -7,8 +7,8 @@ import { S3 } from "./s3.ts";
 import { Take } from "./take.ts";
 import { Verify } from "./verify.ts";
 
-/** The settings that name a place. An entry has exactly one of them. */
-export const PLACE_KINDS = [
+/** The settings that name a destination. An entry has exactly one of them. */
+export const DESTINATION_KINDS = [
   "directory",
   "s3",
   "gcs",

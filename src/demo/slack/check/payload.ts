@@ -111,7 +111,7 @@ export function checkBlocks(blocks: readonly unknown[], surface: Surface, known?
   for (const [index, block] of blocks.entries()) {
     const at = `/blocks/${index}`;
     anyBlock(block, at, context);
-    if (isPart(block)) checkPlace(block, { at, surface, seen, report });
+    if (isPart(block)) checkPosition(block, { at, surface, seen, report });
     if (isPart(block)) checkSupported(block, at, { unsupported: known?.unsupported ?? [], report });
   }
   return problems;
@@ -127,14 +127,14 @@ export function textSum(value: unknown): number {
   }, 0);
 }
 
-type Place = {
+type BlockPosition = {
   readonly at: string;
   readonly surface: Surface;
   readonly seen: Set<unknown>;
   readonly report: CheckContext["report"];
 };
 
-function checkPlace(block: Part, { at, surface, seen, report }: Place): void {
+function checkPosition(block: Part, { at, surface, seen, report }: BlockPosition): void {
   const type = textAt(block, "type") ?? "";
   if (SURFACES[type]?.includes(surface) === false) report(at, `${type} blocks are not taken in a ${surface}`);
   const id = block["block_id"];

@@ -6,12 +6,12 @@ import { changeView, openOver, viewsOf } from "../workspace.ts";
 import { ok, refuse, refuseWith, type Method, type MethodContext } from "./method.ts";
 
 /** Opens a modal for the person to whom the trigger was issued. */
-export const openView: Method = (context, args) => place(context, args, "open");
+export const openView: Method = (context, args) => showModal(context, args, "open");
 
 /** Stacks a modal on the one in which the trigger was issued. */
-export const pushView: Method = (context, args) => place(context, args, "push");
+export const pushView: Method = (context, args) => showModal(context, args, "push");
 
-function place({ workspace, triggers, app }: MethodContext, args: Part, how: "open" | "push"): Part {
+function showModal({ workspace, triggers, app }: MethodContext, args: Part, how: "open" | "push"): Part {
   const refused = checkView(args["view"], "modal", workspace);
   if (refused !== undefined) return refuseWith(refused);
   const redeemed = triggers.redeem(textAt(args, "trigger_id") ?? "");

@@ -167,7 +167,7 @@ async function perform(people: PeopleContext, action: Act): Promise<unknown> {
         action.channel === undefined ? {} : { channel: action.channel },
       );
     case "say":
-      return { ts: await person.say(action.text, placeOf(action)) };
+      return { ts: await person.say(action.text, locationOf(action)) };
     case "click":
       return await person.click(action.target, action.actionId, action.value);
     case "select":
@@ -185,6 +185,6 @@ async function perform(people: PeopleContext, action: Act): Promise<unknown> {
   }
 }
 
-function placeOf({ channel, threadTs }: Extract<Act, { act: "say" }>): { channel: string; threadTs?: string } {
+function locationOf({ channel, threadTs }: Extract<Act, { act: "say" }>): { channel: string; threadTs?: string } {
   return { channel, ...(threadTs === undefined ? {} : { threadTs }) };
 }

@@ -6,13 +6,13 @@ import { mrkdwn } from "./mrkdwn.js";
 const hidden = new Set();
 
 /** Renders messages in order, and stays scrolled to the end if it was. */
-export function fill(place, messages, shell, inThread) {
-  const atEnd = place.scrollHeight - place.scrollTop - place.clientHeight < 40;
+export function fill(container, messages, shell, inThread) {
+  const atEnd = container.scrollHeight - container.scrollTop - container.clientHeight < 40;
   const shown = messages
     .filter((message) => !hidden.has(message.ts))
     .toSorted((left, right) => Number(left.ts) - Number(right.ts));
-  place.replaceChildren(...shown.map((message) => renderMessage(message, shell, inThread)));
-  if (atEnd) place.scrollTop = place.scrollHeight;
+  container.replaceChildren(...shown.map((message) => renderMessage(message, shell, inThread)));
+  if (atEnd) container.scrollTop = container.scrollHeight;
 }
 
 function renderMessage(message, shell, inThread) {

@@ -7,15 +7,15 @@ import { plainText } from "./mrkdwn.js";
 let shown;
 
 /** Renders a modal once for each version of its view, so that typing is not lost when something else changes. */
-export function renderModal(place, top, shell) {
+export function renderModal(container, top, shell) {
   const version = top === undefined ? undefined : `${top.id} ${top.hash}`;
   if (version === shown) return;
-  const typed = top !== undefined && shown?.startsWith(`${top.id} `) ? readValues(place) : {};
+  const typed = top !== undefined && shown?.startsWith(`${top.id} `) ? readValues(container) : {};
   shown = version;
-  place.replaceChildren(...(top === undefined ? [] : [modalNode(top, shell)]));
+  container.replaceChildren(...(top === undefined ? [] : [modalNode(top, shell)]));
   if (top === undefined) return;
-  writeValues(place, typed);
-  place.querySelector(".input input, .input textarea, .input select")?.focus();
+  writeValues(container, typed);
+  container.querySelector(".input input, .input textarea, .input select")?.focus();
 }
 
 function modalNode(held, shell) {

@@ -97,10 +97,10 @@ function renderMain() {
   if (isHome) return renderHome(state.home);
   const me = state.users.find((user) => user.id === here.as);
   byId("line").placeholder = `Message or command as ${me.name}, for instance /vault status`;
-  const inPlace = ({ channel }) => channel === here.channel;
+  const inChannel = ({ channel }) => channel === here.channel;
   const roots = state.messages.filter((message) => message.threadTs === undefined || message.broadcast);
   const alone = state.ephemerals.filter((held) => held.threadTs === undefined).map(asEphemeral);
-  fill(byId("channel"), [...roots, ...alone].filter(inPlace), shell, false);
+  fill(byId("channel"), [...roots, ...alone].filter(inChannel), shell, false);
 }
 
 let homeShown;

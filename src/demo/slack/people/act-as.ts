@@ -58,7 +58,7 @@ async function slash(context: PeopleContext, user: StandInUser, typed: Typed): P
   const { workspace, app, triggers, responseUrls, courier } = context;
   const channel = findChannel(workspace, typed.channel ?? workspace.channel.id);
   if (channel === undefined) throw new Error(`cannot type a command in ${typed.channel}: there is no such channel`);
-  const place = { userId: user.id, channel: channel.id, messageTs: undefined, threadTs: undefined };
+  const location = { userId: user.id, channel: channel.id, messageTs: undefined, threadTs: undefined };
   const enterpriseId = user.teamId === undefined ? app.enterpriseId : user.enterpriseId;
   const delivery = await courier.deliver("slash_commands", {
     token: "stand-in-verification-token",
@@ -73,7 +73,7 @@ async function slash(context: PeopleContext, user: StandInUser, typed: Typed): P
     text: typed.text,
     api_app_id: app.appId,
     is_enterprise_install: String(app.orgTeams !== undefined),
-    response_url: responseUrls.issue(place),
+    response_url: responseUrls.issue(location),
     trigger_id: triggers.issue({ userId: user.id }),
   });
   if (delivery.outcome === "acked" && holdsMessage(delivery.payload)) showAck(context, user, channel, delivery.payload);
@@ -83,9 +83,9 @@ async function slash(context: PeopleContext, user: StandInUser, typed: Typed): P
 /** A command's ack may carry a message. It is ephemeral unless it says `in_channel`. */
 function showAck({ workspace }: PeopleContext, user: StandInUser, channel: StandInChannel, payload: Part): void {
   const content = { text: textAt(payload, "text") ?? "", blocks: listAt(payload, "blocks") };
-  const place = { ts: workspace.nextTs(), channel: channel.id, threadTs: undefined };
+  const location = { ts: workspace.nextTs(), channel: channel.id, threadTs: undefined };
   if (payload["response_type"] === "in_channel")
-    workspace.messages.push({ ...place, ...content, metadata: undefined, edits: 0, broadcast: false });
-  else workspace.ephemerals.push({ ...place, ...content, userId: user.id });
+    workspace.messages.push({ ...location, ...content, metadata: undefined, edits: 0, broadcast: false });
+  else workspace.ephemerals.push({ ...location, ...content, userId: user.id });
   workspace.changed();
 }

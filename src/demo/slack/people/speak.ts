@@ -24,7 +24,7 @@ export async function say(
   { threadTs, channel: id }: SayOptions = {},
 ): Promise<string> {
   const { workspace, app } = context;
-  const channel = placeOf(context, user, id);
+  const channel = resolveChannel(context, user, id);
   const root = findRoot(workspace, channel, threadTs);
   if (threadTs !== undefined && root === undefined) throw new Error(`cannot reply: there is no thread ${threadTs}`);
   const message = addMessage(workspace, {
@@ -77,7 +77,7 @@ export async function openHome(context: PeopleContext, user: StandInUser): Promi
   });
 }
 
-function placeOf({ workspace, app }: PeopleContext, user: StandInUser, id: string | undefined): StandInChannel {
+function resolveChannel({ workspace, app }: PeopleContext, user: StandInUser, id: string | undefined): StandInChannel {
   const wanted = id ?? workspace.channel.id;
   const channel =
     wanted === app.userId ? directMessages(workspace, user.id) : workspace.channels.find((held) => held.id === wanted);

@@ -22,11 +22,11 @@ export const snapshotsElsewhere: Point = {
   },
 };
 
-function evaluateDestination(place: Destination, now: number): Assessment {
-  const { destination, kind, found } = place;
+function evaluateDestination(target: Destination, now: number): Assessment {
+  const { destination, kind, found } = target;
   if (found === undefined) return unknown(`${destination} was not listed yet`);
   if ("why" in found) return unknown(`${destination}: ${found.why}`);
-  const stale = whyStale(place, now);
+  const stale = whyStale(target, now);
   if (stale !== undefined) return found.report?.lastSuccess === "unknown" ? unknown(stale) : bad(stale, []);
   const age = formatDuration(Math.max(0, now - (found.newestAt ?? now)));
   if (kind === "bucket") return good(`the bucket of ${destination} has a backup that is ${age} old`);

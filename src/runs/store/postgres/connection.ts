@@ -58,7 +58,7 @@ export const SESSION = `
     set_config('synchronous_commit', CASE WHEN held IN ('off', 'local') THEN 'on' ELSE held END, false)
   FROM (SELECT current_setting('synchronous_commit') AS held) AS administrator`;
 
-export function describePlace({ host, port, database }: PostgresOptions): string {
+export function describeDatabase({ host, port, database }: PostgresOptions): string {
   return `PostgreSQL database ${database} on ${host}:${port}`;
 }
 

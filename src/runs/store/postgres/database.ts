@@ -2,7 +2,7 @@ import { Client, DatabaseError, Pool, type PoolClient } from "pg";
 import { wait, type Timers } from "../../../lib/clock.ts";
 import { FailureError } from "../../../lib/failure.ts";
 import { silentLogger, type Logger } from "../../../lib/logger.ts";
-import { clientConfig, describePlace, SESSION, type PostgresOptions } from "./connection.ts";
+import { clientConfig, describeDatabase, SESSION, type PostgresOptions } from "./connection.ts";
 import { codeOf, postgresFailure } from "./failure.ts";
 
 export type Statement = { readonly text: string; readonly values?: readonly unknown[] };
@@ -55,7 +55,7 @@ class PooledDatabase implements Database {
   #pool: Pool;
 
   constructor(options: PostgresOptions) {
-    this.where = describePlace(options);
+    this.where = describeDatabase(options);
     this.#config = clientConfig(options);
     this.#timers = options.timers;
     this.#logger = options.logger ?? silentLogger;

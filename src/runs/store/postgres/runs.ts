@@ -72,12 +72,12 @@ function appendStatement({ runId, expected, events, summary, instance }: Append)
   const columns = columnsOf(summary);
   const summed = SUMMARY_COLUMNS.map((column) => columns[column]);
   return {
-    text: `SELECT appended, version FROM sealwatch.append(${PLACES})`,
+    text: `SELECT appended, version FROM sealwatch.append(${PLACEHOLDERS})`,
     values: [...named, ...summed, events.at(-1)?.at, sharedParts(events)],
   };
 }
 
-const PLACES = Array.from({ length: 8 + SUMMARY_COLUMNS.length }, (_, index) => `$${index + 1}`).join(", ");
+const PLACEHOLDERS = Array.from({ length: 8 + SUMMARY_COLUMNS.length }, (_, index) => `$${index + 1}`).join(", ");
 
 function listStatement({ limit, open, cluster, runbook }: RunFilter): Statement {
   const given = Object.entries({ open, cluster, runbook }).filter(([, value]) => value !== undefined);

@@ -38,7 +38,7 @@ export function unpackBackup(path: string, target: PendingFile): void {
   migrate({ path: target.path, sqlite });
 }
 
-/** Puts the file in the store's place. Returns the new name of the store that was there: it is NEVER deleted. */
+/** Replaces the store with the file. Returns the new name of the store that was there: it is NEVER deleted. */
 export function replaceSqlite(path: string, restored: PendingFile): string | undefined {
   if (existsSync(path)) refuseInUse(path);
   const { uid, gid } = statSync(existsSync(path) ? path : dirname(path));

@@ -28,8 +28,8 @@ const READ_BUSY_TIMEOUT_MS = 200;
 
 /** Without a running server, even a reader would create the -wal and -shm files, unless it opens the file as immutable. */
 export function openReadOnly(path: string): Connection {
-  const place = existsSync(`${path}-wal`) ? path : `${pathToFileURL(path).href}?immutable=1`;
-  return new DatabaseSync(place, { readOnly: true, timeout: READ_BUSY_TIMEOUT_MS });
+  const location = existsSync(`${path}-wal`) ? path : `${pathToFileURL(path).href}?immutable=1`;
+  return new DatabaseSync(location, { readOnly: true, timeout: READ_BUSY_TIMEOUT_MS });
 }
 
 export function hasTable(sqlite: Connection, name: string): boolean {

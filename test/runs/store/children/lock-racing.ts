@@ -1,11 +1,11 @@
 /*
- * A child process of races.contract.ts: for each time that it reads, tries to take a timed lock for an hour, and prints the epoch that it
- * got, or `refused`. Says `ready` first. `node lock-racing.ts <place>`.
+ * A child process of races.contract.ts: for each time that it reads, tries to take a timed lock for an hour, and prints
+ * the epoch that it got, or `refused`. Says `ready` first. `node lock-racing.ts <location>`.
  */
 import { createInterface } from "node:readline";
-import { openPlace } from "./place.ts";
+import { openStoreFromArgs } from "./store-location.ts";
 
-const store = await openPlace();
+const store = await openStoreFromArgs();
 process.stdout.write("ready\n");
 for await (const line of createInterface({ input: process.stdin })) {
   const hold = await store.timedLock.acquire("prod", { at: Number(line), ttlMs: 3_600_000 });

@@ -1,13 +1,14 @@
 /*
- * A child process of races.contract.ts: for each number that it reads, appends so many events to a run, each of which says at which place it stands
- * in `at`, and prints the place of the last. Says `ready` first. `node note-racing.ts <place> <run>`.
+ * A child process of races.contract.ts: for each number that it reads, appends so many events to a run, each of which
+ * has its position in `at`, and prints the position of the last. Says `ready` first. `node note-racing.ts <location>
+ * <run>`.
  */
 import { createInterface } from "node:readline";
 import { said, summary } from "../run-fixtures.ts";
-import { openPlace } from "./place.ts";
+import { openStoreFromArgs } from "./store-location.ts";
 
 const [runId = ""] = process.argv.slice(3);
-const store = await openPlace();
+const store = await openStoreFromArgs();
 let version = 0;
 process.stdout.write("ready\n");
 for await (const line of createInterface({ input: process.stdin })) {

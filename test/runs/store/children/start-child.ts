@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { afterEach, expect } from "@jest/globals";
-import type { Place } from "./place.ts";
+import type { StoreLocation } from "./store-location.ts";
 
 const SCRIPTS = {
   "append-forever": new URL("append-forever.ts", import.meta.url),
@@ -35,9 +35,9 @@ export type Child = {
 };
 
 /** Starts a script of this folder on a store. */
-export function startChild(script: keyof typeof SCRIPTS, place: Place, ...values: readonly string[]): Child {
+export function startChild(script: keyof typeof SCRIPTS, location: StoreLocation, ...values: readonly string[]): Child {
   const file = fileURLToPath(SCRIPTS[script]);
-  const child = spawn(process.execPath, [file, JSON.stringify(place), ...values]);
+  const child = spawn(process.execPath, [file, JSON.stringify(location), ...values]);
   child.stderr.pipe(process.stderr);
   children.push(child);
   const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
@@ -63,10 +63,10 @@ export function startChild(script: keyof typeof SCRIPTS, place: Place, ...values
 /** Starts children of one script and waits until each is ready. */
 export async function startReady(
   script: keyof typeof SCRIPTS,
-  place: Place,
+  location: StoreLocation,
   names: readonly string[],
 ): Promise<readonly Child[]> {
-  const started = names.map((name) => startChild(script, place, "R1", name));
+  const started = names.map((name) => startChild(script, location, "R1", name));
   expect(await Promise.all(started.map(async ({ next }) => await next()))).toEqual(started.map(() => "ready"));
   return started;
 }

@@ -1,11 +1,11 @@
 /*
- * A child process of races.contract.ts: for each id that it reads, asks the inbox whether it is the first, and prints `first` or `taken`. Says
- * `ready` first. `node take-racing.ts <place>`.
+ * A child process of races.contract.ts: for each id that it reads, asks the inbox whether it is the first, and prints
+ * `first` or `taken`. Says `ready` first. `node take-racing.ts <location>`.
  */
 import { createInterface } from "node:readline";
-import { openPlace } from "./place.ts";
+import { openStoreFromArgs } from "./store-location.ts";
 
-const store = await openPlace();
+const store = await openStoreFromArgs();
 process.stdout.write("ready\n");
 for await (const line of createInterface({ input: process.stdin }))
   process.stdout.write((await store.inbox.first(line, 1)) ? "first\n" : "taken\n");

@@ -12,12 +12,12 @@ import { optionsFor, testServer } from "./test-database.ts";
 const APPENDS = 200;
 
 /** Appends until the event is stored. Like sealwatch, it checks the outcome of a failure before it retries. */
-async function appendSurely({ runs }: Store, runId: string, place: number): Promise<void> {
+async function appendSurely({ runs }: Store, runId: string, position: number): Promise<void> {
   for (;;) {
     try {
       const there = await runs.read(runId);
-      if (there.length === place + 1) return;
-      return await runs.append(runId, place, [said(`${runId} ${place}`)], summary());
+      if (there.length === position + 1) return;
+      return await runs.append(runId, position, [said(`${runId} ${position}`)], summary());
     } catch (error) {
       // Anything else (somebody was first) fails the test: nobody else writes.
       if (!(error instanceof FailureError) || !error.retryable) throw error;
@@ -39,11 +39,11 @@ describeWith(["postgresql"], "a PostgreSQL that goes away and comes back", () =>
     ]);
     const going: Promise<void>[] = [];
     const write = async (runId: string): Promise<void> => {
-      for (let place = 0; place < APPENDS; place++) {
-        const upheaval = runId === "R1" ? upheavals.get(place) : undefined;
+      for (let position = 0; position < APPENDS; position++) {
+        const upheaval = runId === "R1" ? upheavals.get(position) : undefined;
         // Nobody waits for it: the appends of all three runs are under way meanwhile.
         if (upheaval !== undefined) going.push(upheaval().then(async () => await server().start()));
-        await appendSurely(store, runId, place);
+        await appendSurely(store, runId, position);
       }
     };
     await Promise.all(["R1", "R2", "R3"].map(write));
@@ -51,7 +51,7 @@ describeWith(["postgresql"], "a PostgreSQL that goes away and comes back", () =>
     expect(going).toHaveLength(upheavals.size);
     for (const runId of ["R1", "R2", "R3"]) {
       const stored = (await store.runs.read(runId)).map(({ event }) => ("text" in event ? event.text : event.type));
-      expect(stored).toEqual(Array.from({ length: APPENDS }, (_, place) => `${runId} ${place}`));
+      expect(stored).toEqual(Array.from({ length: APPENDS }, (_, position) => `${runId} ${position}`));
       expect(await store.runs.verify(runId)).toBeUndefined();
     }
     await store.close();
@@ -69,7 +69,7 @@ describeWith(["postgresql"], "a PostgreSQL that goes away and comes back", () =>
 });
 
 describeWith(["postgresql"], "a PostgreSQL with a synchronous standby", () => {
-  it("loses nothing and doubles nothing when the primary is killed and the standby takes its place", async () => {
+  it("loses nothing and doubles nothing when the primary is killed and the standby takes over", async () => {
     await using primary = await startPostgresql({ durable: true });
     const database = await primary.createDatabase();
     await using standby = await startPostgresql({ durable: true, standbyOf: primary });
@@ -82,13 +82,13 @@ describeWith(["postgresql"], "a PostgreSQL with a synchronous standby", () => {
       proxy.leadTo(standby.port);
     };
     let under: Promise<void> | undefined;
-    for (let place = 0; place < APPENDS; place++) {
-      if (place === APPENDS / 2) under = failOver();
-      await appendSurely(store, "R1", place);
+    for (let position = 0; position < APPENDS; position++) {
+      if (position === APPENDS / 2) under = failOver();
+      await appendSurely(store, "R1", position);
     }
     await under;
     const stored = (await store.runs.read("R1")).map(({ event }) => ("text" in event ? event.text : event.type));
-    expect(stored).toEqual(Array.from({ length: APPENDS }, (_, place) => `R1 ${place}`));
+    expect(stored).toEqual(Array.from({ length: APPENDS }, (_, position) => `R1 ${position}`));
     expect(await store.runs.verify("R1")).toBeUndefined();
     await store.close();
   });

@@ -19,8 +19,8 @@ async function appendAsBefore(database: Database, runId: string, closes = false)
   const columns = columnsOf(closes ? ended() : summary());
   const summed = SUMMARY_COLUMNS.map((column) => columns[column]);
   const values = [runId, 0, randomUUID(), "before", [writeEvent(event)], closes, ...summed];
-  const places = values.map((_, index) => `$${index + 1}`).join(", ");
-  const text = `SELECT appended, version FROM sealwatch.append(${places})`;
+  const placeholders = values.map((_, index) => `$${index + 1}`).join(", ");
+  const text = `SELECT appended, version FROM sealwatch.append(${placeholders})`;
   const rows = await database.execute({ what: "append", again: "unsent" }, { text, values });
   expect(rows).toEqual([{ appended: true, version: 1 }]);
 }

@@ -55,7 +55,7 @@ describeWith(["postgresql"], "opening a PostgreSQL store", () => {
   it("brings ten instances through the first opening of one database", async () => {
     const database = await emptyDatabase();
     const stores = await Promise.all(Array.from({ length: 10 }, async () => await open({ database })));
-    for (const [place, { runs }] of stores.entries()) await runs.append("R1", place, [said("one")], summary());
+    for (const [position, { runs }] of stores.entries()) await runs.append("R1", position, [said("one")], summary());
     await Promise.all(stores.map(async ({ close }) => await close()));
     const applied = await server().execute(database, "SELECT number FROM sealwatch.migrations");
     expect(applied.map(({ number }) => number)).toEqual([1, 2, 3, 4, 5, 6]);

@@ -8,9 +8,9 @@ describeWith(["postgresql"], "a database that several processes have open", () =
 
   racesContract({
     make: async () => ({ postgres: { port: server().port, database: await emptyDatabase(), ...ROLE } }),
-    elapse: async (place, ms) => {
-      if ("postgres" in place) await server().execute(place.postgres.database, elapsedSql(ms));
+    elapse: async (location, ms) => {
+      if ("postgres" in location) await server().execute(location.postgres.database, elapsedSql(ms));
     },
-    open: async (place) => await open("postgres" in place ? { database: place.postgres.database } : {}),
+    open: async (location) => await open("postgres" in location ? { database: location.postgres.database } : {}),
   });
 });

@@ -24,7 +24,7 @@ describeWith(["postgresql"], "two instances on one PostgreSQL", () => {
     await right.close();
   });
 
-  it("have one winner when a hundred want the same place in a run, and every other is told how many events there are", async () => {
+  it("have one winner when a hundred want the same position in a run, and every other learns how many events there are", async () => {
     await left.runs.append("R1", 0, [said("one")], summary());
     const writers = Array.from({ length: 100 }, async (_, index) => {
       await (index % 2 === 0 ? left : right).runs.append("R1", 1, [said(`writer ${index}`)], summary());

@@ -48,8 +48,8 @@ export function testServer(options: PostgresqlOptions = {}): TestServer {
     server: () => server,
     emptyDatabase,
     open: async (changes = {}) => {
-      const place = optionsFor(server, changes.database ?? (await emptyDatabase()));
-      return await openPostgresStore({ ...place, ...changes });
+      const location = optionsFor(server, changes.database ?? (await emptyDatabase()));
+      return await openPostgresStore({ ...location, ...changes });
     },
   };
 }

@@ -9,6 +9,6 @@ describe("a file that several processes have open", () => {
   racesContract({
     make: () => ({ sqlite: temporaryFile() }),
     elapse: async () => {},
-    open: (place) => openSqliteStore({ path: "sqlite" in place ? place.sqlite : "" }),
+    open: (location) => openSqliteStore({ path: "sqlite" in location ? location.sqlite : "" }),
   });
 });

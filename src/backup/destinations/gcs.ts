@@ -10,7 +10,7 @@ import { ANY_PROJECT, createGcsLogin, through, type GcsLoginOptions } from "../.
 import { NoSuchObject } from "../../cloud/object-failures.ts";
 import type { FailureError } from "../../lib/failure.ts";
 import { parseUntrusted } from "../../lib/parse-untrusted.ts";
-import type { BackupStorage } from "../place.ts";
+import type { BackupStorage } from "../destination-client.ts";
 import { followPages, partsOf, type Page, type Part } from "./cloud-pieces.ts";
 import { explainGcs, gcsErrorCodeOf, NO_SUCH_BUCKET, type GcsTask } from "./gcs-failure.ts";
 import { cancelUpload, sendPart, type Upload } from "./gcs-upload.ts";
@@ -37,14 +37,14 @@ type Call = {
 export function createGcsStorage(options: GcsOptions): BackupStorage {
   const { bucket, prefix, endpoint, proxies, limits = CLOUD_LIMITS } = options;
   const where = `gs://${bucket}/${prefix}`;
-  const place = endpoint === undefined ? where : `${where} at ${new URL(endpoint).host}`;
+  const location = endpoint === undefined ? where : `${where} at ${new URL(endpoint).host}`;
   const transport = createTransport({ limits, proxies, errorCodeOf: gcsErrorCodeOf });
   const login = createGcsLogin(options, limits);
   const send: Send = async (request) =>
     await transport({ ...request, headers: { ...request.headers, ...(await login(request.signal)) } });
   const begin = (task: GcsTask, what: string, signal: AbortSignal): Call => {
     const explain = (refusal: Refusal) => explainGcs(refusal, task, options.kmsKeyName !== undefined);
-    const failure = (error: unknown) => cloudFailure(error, { what: `${what} in ${place}`, signal, explain });
+    const failure = (error: unknown) => cloudFailure(error, { what: `${what} in ${location}`, signal, explain });
     return { options, limits, send, signal, failure };
   };
   return {

@@ -2,7 +2,7 @@ import { formatIsoTime } from "../../lib/iso-time.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
 import { snapshotAutoStatus, type SnapshotAutoStatus } from "../../vault/endpoints/raft.ts";
 import type { BackupReport } from "../listing.ts";
-import type { BackupPlace } from "../place.ts";
+import type { DestinationClient } from "../destination-client.ts";
 import { listingOfReport } from "../report.ts";
 
 type SnapshotAuto = {
@@ -16,7 +16,7 @@ type SnapshotAuto = {
  * Vault Enterprise's automated snapshots. Vault reports only its last attempt, so when that has failed, the last
  * success is the one that this destination saw before.
  */
-export function createSnapshotAutoPlace(name: string, auto: SnapshotAuto): BackupPlace {
+export function createSnapshotAutoDestination(name: string, auto: SnapshotAuto): DestinationClient {
   let seenSuccess: number | undefined;
   return {
     name,

@@ -10,7 +10,7 @@ import {
   type BackupObject,
   type NameKind,
 } from "../listing.ts";
-import type { BackupStorage, StoringPlace } from "../place.ts";
+import type { BackupStorage, StorageDestination } from "../destination-client.ts";
 import { createIgnoredTally, createTally, type IgnoredTally, type Tally } from "../tally.ts";
 
 type BucketOptions = Suffixes & {
@@ -40,7 +40,14 @@ const OVERDUE_GAPS = 1.5;
  * Lists the backups in a storage that has only objects: no folders and no links. If a full listing had many pages and
  * its keys sorted by time, the next ones read only the last keys again and add what the earlier ones counted.
  */
-export function createBucketPlace({ name, suffix, otherSuffix, opaque, storage, clock }: BucketOptions): StoringPlace {
+export function createBucketDestination({
+  name,
+  suffix,
+  otherSuffix,
+  opaque,
+  storage,
+  clock,
+}: BucketOptions): StorageDestination {
   const bucket = { storage, suffix, otherSuffix, prefix: storage.keyOf(""), check: createContentCheck(suffix, opaque) };
   let last: { readonly head: Head; readonly at: Timestamp } | undefined;
   return {

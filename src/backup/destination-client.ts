@@ -5,7 +5,7 @@ type Options = { readonly signal: AbortSignal };
 
 /**
  * The files of a directory or the objects of a bucket. A key is the `name` of a `BackupObject`. Every method throws
- * `FailureError`, whose message names the place, the key and the cause, and never the credentials.
+ * `FailureError`, whose message names the destination, the key and the cause, and never the credentials.
  */
 export type BackupStorage = {
   /** For people: `/var/backups/vault`, `s3://bucket/prefix`. It ends with the prefix, if there is one. */
@@ -37,12 +37,12 @@ export type BackupStorage = {
 };
 
 /** One entry of `clusters[].backups`. */
-export type BackupPlace = BackupDestination & {
-  /** Absent if the place only reports that a backup was made, as a CronJob does. */
+export type DestinationClient = BackupDestination & {
+  /** Absent if the destination only reports that a backup was made, as a CronJob does. */
   readonly storage?: BackupStorage;
 };
 
-export type StoringPlace = Required<BackupPlace>;
+export type StorageDestination = Required<DestinationClient>;
 
 /**
  * For a storage's `write`. The pieces end with an error once the signal is aborted, and an error of `content` is thrown

@@ -12,7 +12,7 @@ import { PROBLEM_ALERTS } from "../support/rules.ts";
 import { giveUp, openRunbook } from "../support/slack-hands.ts";
 import type { TroubledWorld } from "./troubled-world.ts";
 
-/** A problem, and the sentence by which every place must tell it. */
+/** A problem, and the sentence that every interface must show for it. */
 export type Sought = { readonly problem: Problem; readonly sentence: string };
 
 /** A cluster needs so long to notice some faults, and a busy machine longer. */

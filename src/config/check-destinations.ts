@@ -6,8 +6,8 @@ import type { ClusterConfig } from "./sections/cluster.ts";
 
 type Entry = { readonly cluster: string; readonly backup: Backup; readonly path: DocumentPath };
 
-/** Refuses settings of a directory or of S3 that would have no effect, and warns of places that clusters share. */
-export function checkPlaces({
+/** Refuses settings of a directory or of S3 that would have no effect, and warns of destinations that clusters share. */
+export function checkDestinations({
   clusters,
 }: {
   readonly clusters: readonly Pick<ClusterConfig, "name" | "backups">[];

@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 import type { ContainerClient } from "@azure/storage-blob";
-import { createAzureStorage, type AzureOptions } from "../../src/backup/places/azure.ts";
-import { createGcsStorage, type GcsOptions } from "../../src/backup/places/gcs.ts";
-import type { BackupStorage } from "../../src/backup/place.ts";
+import { createAzureStorage, type AzureOptions } from "../../src/backup/destinations/azure.ts";
+import { createGcsStorage, type GcsOptions } from "../../src/backup/destinations/gcs.ts";
+import type { BackupStorage } from "../../src/backup/destination-client.ts";
 import { CLOUD_LIMITS, type CloudLimits } from "../../src/cloud/cloud-transport.ts";
 import { Secret } from "../../src/lib/secret.ts";
 import { AZURITE_ACCOUNT, AZURITE_KEY } from "../support/azurite.ts";

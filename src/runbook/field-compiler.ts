@@ -19,7 +19,7 @@ export type RunbookProblem = {
 };
 
 /** Where an expression is in a runbook: alone, or at `offset` in a template. */
-export type ExpressionPlace = {
+export type ExpressionPosition = {
   readonly path: DocumentPath;
   readonly text: string;
   readonly offset: number;
@@ -27,12 +27,12 @@ export type ExpressionPlace = {
 };
 
 /** A text that is a list, a row of causes or the commands of a step, as written and compiled. */
-export type ListPlace = { readonly path: DocumentPath; readonly list: readonly Choice[] } & Chains;
+export type ListPosition = { readonly path: DocumentPath; readonly list: readonly Choice[] } & Chains;
 
 type Compile<Source, Compiled> = (path: DocumentPath, source: Source, scope: Scope) => Compiled;
 
-/** Compiles the texts of one step, and collects their problems and the places of their expressions. */
-export type PlaceCompiler = {
+/** Compiles the texts of one step, and collects their problems and the positions of their expressions. */
+export type FieldCompiler = {
   readonly condition: Compile<string, Expression>;
   readonly list: Compile<string, Expression>;
   readonly value: Compile<string, Expression>;
@@ -41,19 +41,19 @@ export type PlaceCompiler = {
   readonly text: Compile<Text, CompiledText>;
   readonly with: Compile<Readonly<Record<string, string | number | boolean>>, CompiledWith>;
   readonly problems: readonly RunbookProblem[];
-  readonly places: readonly ExpressionPlace[];
-  readonly lists: readonly ListPlace[];
+  readonly positions: readonly ExpressionPosition[];
+  readonly lists: readonly ListPosition[];
 };
 
 /** A text that does not compile becomes a problem, and is replaced by a stand-in that is never run. */
-export function createPlaceCompiler(base: DocumentPath, names: Names): PlaceCompiler {
+export function createFieldCompiler(base: DocumentPath, names: Names): FieldCompiler {
   const problems: RunbookProblem[] = [];
-  const places: ExpressionPlace[] = [];
-  const lists: ListPlace[] = [];
+  const positions: ExpressionPosition[] = [];
+  const lists: ListPosition[] = [];
   const template: Compile<string, Template> = (path, text, scope) => {
     const at = [...base, ...path];
     for (const part of splitTemplate(text))
-      if (part.kind === "expression") places.push(placeOf(at, part.text, part.offset, names));
+      if (part.kind === "expression") positions.push(positionOf(at, part.text, part.offset, names));
     const compiled = compileTemplate(text, scope, names);
     if (compiled.ok) return compiled.template;
     problems.push(...compiled.problems.map((problem) => ({ path: at, ...problem })));
@@ -63,7 +63,7 @@ export function createPlaceCompiler(base: DocumentPath, names: Names): PlaceComp
     (expected: Wanted): Compile<string, Expression> =>
     (path, text, scope) => {
       const at = [...base, ...path];
-      places.push(placeOf(at, text, 0, names));
+      positions.push(positionOf(at, text, 0, names));
       const compiled = compileExpression(text, scope, expected, names);
       if (compiled.ok) return compiled.expression;
       const { ok: _ok, ...problem } = compiled;
@@ -80,7 +80,7 @@ export function createPlaceCompiler(base: DocumentPath, names: Names): PlaceComp
   };
   return {
     problems,
-    places,
+    positions,
     lists,
     template,
     condition,
@@ -102,7 +102,7 @@ function compileSentence(
   sentence: ListedSentence,
   path: DocumentPath,
   scope: Scope,
-  compile: Pick<PlaceCompiler, "condition" | "template">,
+  compile: Pick<FieldCompiler, "condition" | "template">,
 ): CompiledSentence {
   const { keyword = "", condition, template, addedWarning, index, at, ...declared } = sentence;
   return {
@@ -114,7 +114,7 @@ function compileSentence(
 }
 
 /** Finding the references costs as much as compiling, so it is skipped for expressions that do not mention `steps`. */
-function placeOf(path: DocumentPath, text: string, offset: number, names: Names): ExpressionPlace {
+function positionOf(path: DocumentPath, text: string, offset: number, names: Names): ExpressionPosition {
   const expanded = expandNames(text, names);
   const reads = expanded.text.includes("steps") ? stepReferences(expanded.text) : [];
   return { path, text, offset, reads: reads.map((read) => ({ ...read, ...expanded.origin(read.offset) })) };

@@ -2,41 +2,44 @@ import { createHash } from "node:crypto";
 import { buffer } from "node:stream/consumers";
 import { describe, expect, it } from "@jest/globals";
 import fc from "fast-check";
-import type { StoringPlace } from "../../src/backup/place.ts";
+import type { StorageDestination } from "../../src/backup/destination-client.ts";
 import { NoSuchObject } from "../../src/cloud/object-failures.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { inPieces } from "../backup/make-snapshot.ts";
-import { backupDestinationContract, type Place as ListedPlace } from "./backup-destination.contract.ts";
+import { backupDestinationContract, type DestinationFixture as ListingFixture } from "./backup-destination.contract.ts";
 
-/** An empty place without a prefix, and ways to reach it that do not pass through the code under test. */
-export type Place = ListedPlace & {
-  readonly destination: StoringPlace;
+/** An empty destination without a prefix, and ways to reach it that do not pass through the code under test. */
+export type StorageFixture = ListingFixture & {
+  readonly destination: StorageDestination;
   /** Counts what unfinished writes hold. Absent if the server neither shows that nor lets it be removed. */
   readonly unfinished?: () => Promise<number>;
 };
 
-type Open = () => Promise<Place>;
+type Open = () => Promise<StorageFixture>;
 
 const options = { signal: new AbortController().signal };
 
 /**
- * What every place with storage keeps. `largeBytes` is a size that the place sends in more than one part, so that
- * writes also break after the server has received something.
+ * The contract of every destination with storage. `largeBytes` is a size that the storage sends in more than one part,
+ * so that writes also break after the server has received something.
  */
-export function backupPlaceContract(open: (suffix: string) => Promise<Place>, { largeBytes = 300_000 } = {}): void {
+export function backupStorageContract(
+  open: (suffix: string) => Promise<StorageFixture>,
+  { largeBytes = 300_000 } = {},
+): void {
   backupDestinationContract(open);
   describe("as a storage", () => {
-    const openPlace = async () => await open(".snap");
+    const openFixture = async () => await open(".snap");
     const large = createHash("shake256", { outputLength: largeBytes }).digest();
-    reading(openPlace);
-    writing(openPlace, large);
-    brokenWrites(openPlace, large);
-    pointing(openPlace);
-    removing(openPlace, large);
+    reading(openFixture);
+    writing(openFixture, large);
+    brokenWrites(openFixture, large);
+    pointing(openFixture);
+    removing(openFixture, large);
   });
 }
 
-function use({ destination: { storage } }: Place) {
+function use({ destination: { storage } }: StorageFixture) {
   return {
     storage,
     write: async (key: string, content: string | Buffer) =>
@@ -52,17 +55,17 @@ function use({ destination: { storage } }: Place) {
 
 function reading(open: Open): void {
   it("pages through every object, and leaves out none from a given key on", async () => {
-    await using place = await open();
+    await using fixture = await open();
     const names = ["README", "a.snap", "a.snap.json", "b.snap", "b0", "c.snap", "d.snap"];
-    for (const name of names) await place.put(name, 10);
+    for (const name of names) await fixture.put(name, 10);
 
-    expect(await use(place).keys()).toEqual(names);
-    expect((await use(place).keys({ from: "b.snap" })).slice(-4)).toEqual(names.slice(3));
+    expect(await use(fixture).keys()).toEqual(names);
+    expect((await use(fixture).keys({ from: "b.snap" })).slice(-4)).toEqual(names.slice(3));
   });
 
   it("reads a range", async () => {
-    await using place = await open();
-    const { storage, write } = use(place);
+    await using fixture = await open();
+    const { storage, write } = use(fixture);
     await write("a.snap", "0123456789");
     const read = async (start: number, length: number) =>
       (await buffer(storage.read("a.snap", { ...options, range: { start, length } }))).toString();
@@ -71,27 +74,27 @@ function reading(open: Open): void {
   });
 
   it("says which object is missing", async () => {
-    await using place = await open();
+    await using fixture = await open();
 
-    const reading = use(place).text("a.snap");
+    const reading = use(fixture).text("a.snap");
 
     await expect(reading).rejects.toBeInstanceOf(NoSuchObject);
     await expect(reading).rejects.toThrow(/^cannot .*a[.]snap.*: .+; .+/u);
   });
 
-  it("says that the place is not there, for reading and for writing", async () => {
-    await using place = await open();
-    await place.remove();
+  it("says that the destination is missing, for reading and for writing", async () => {
+    await using fixture = await open();
+    await fixture.remove();
 
-    await expect(use(place).text("a.snap")).rejects.toMatchObject({ reason: "not-found" });
-    await expect(use(place).write("a.snap", "text")).rejects.toMatchObject({ reason: "not-found" });
+    await expect(use(fixture).text("a.snap")).rejects.toMatchObject({ reason: "not-found" });
+    await expect(use(fixture).write("a.snap", "text")).rejects.toMatchObject({ reason: "not-found" });
   });
 }
 
 function writing(open: Open, large: Buffer): void {
   it("gives back what was written: nothing, a little under an odd name, and much", async () => {
-    await using place = await open();
-    const { storage, write, text, keys } = use(place);
+    await using fixture = await open();
+    const { storage, write, text, keys } = use(fixture);
     await write("empty", "");
     await write(storage.keyOf("März 03:00+01 %41&#.snap"), "little");
     await write("much.snap", large);
@@ -99,12 +102,12 @@ function writing(open: Open, large: Buffer): void {
     expect(await keys()).toEqual(["März 03:00+01 %41&#.snap", "empty", "much.snap"]);
     expect([await text("empty"), await text("März 03:00+01 %41&#.snap")]).toEqual(["", "little"]);
     expect((await buffer(storage.read("much.snap", options))).equals(large)).toBe(true);
-    expect((await place.unfinished?.()) ?? 0).toBe(0);
+    expect((await fixture.unfinished?.()) ?? 0).toBe(0);
   });
 
   it("replaces no object, not even one that came during the write", async () => {
-    await using place = await open();
-    const { storage, write, text } = use(place);
+    await using fixture = await open();
+    const { storage, write, text } = use(fixture);
     await write("a.snap", "first");
     const overtaken = async function* (): AsyncGenerator<Uint8Array> {
       yield Buffer.from("second");
@@ -116,21 +119,21 @@ function writing(open: Open, large: Buffer): void {
     await expect(storage.write("b.snap", overtaken(), options)).rejects.toMatchObject(refused);
 
     expect([await text("a.snap"), await text("b.snap")]).toEqual(["first", "first"]);
-    expect((await place.unfinished?.()) ?? 0).toBe(0);
+    expect((await fixture.unfinished?.()) ?? 0).toBe(0);
   });
 }
 
 function brokenWrites(open: Open, large: Buffer): void {
   /** Breaks a write before the first byte, after the last, and at random bytes between them. */
-  const atAnyByte = async (breakAt: (place: Place, sent: AsyncIterable<Uint8Array>) => Promise<void>) => {
-    await using place = await open();
+  const atAnyByte = async (breakAt: (fixture: StorageFixture, sent: AsyncIterable<Uint8Array>) => Promise<void>) => {
+    await using fixture = await open();
     const nothingAppears = fc.asyncProperty(fc.noBias(fc.nat(large.length)), async (bytes) => {
-      await breakAt(place, inPieces(large.subarray(0, bytes), 70_001));
-      expect(await use(place).keys()).toEqual([]);
-      expect((await place.unfinished?.()) ?? 0).toBe(0);
+      await breakAt(fixture, inPieces(large.subarray(0, bytes), 70_001));
+      expect(await use(fixture).keys()).toEqual([]);
+      expect((await fixture.unfinished?.()) ?? 0).toBe(0);
     });
     await fc.assert(nothingAppears, { numRuns: 5, examples: [[0], [large.length]], endOnFailure: true });
-    await use(place).write("a.snap", "the name is still free");
+    await use(fixture).write("a.snap", "the name is still free");
   };
 
   it("keeps nothing of content that fails at any byte, and throws its error unchanged", async () => {
@@ -158,8 +161,8 @@ function brokenWrites(open: Open, large: Buffer): void {
 
 function pointing(open: Open): void {
   it("points latest to one backup after another", async () => {
-    await using place = await open();
-    const { storage, write, text } = use(place);
+    await using fixture = await open();
+    const { storage, write, text } = use(fixture);
     const [first, second] = ["1".repeat(2000), "2".repeat(3000)];
     await write("1 +%41.snap", first);
     await storage.point("latest.snap", "1 +%41.snap", options);
@@ -169,12 +172,12 @@ function pointing(open: Open): void {
     await storage.point("latest.snap", "2.snap", options);
 
     expect(await text("latest.snap")).toBe(second);
-    expect(await place.destination.list(options.signal)).toMatchObject({ objects: 2, pointerCurrent: true });
+    expect(await fixture.destination.list(options.signal)).toMatchObject({ objects: 2, pointerCurrent: true });
   });
 
   it("leaves latest as it is if the target is missing", async () => {
-    await using place = await open();
-    const { storage, write, text } = use(place);
+    await using fixture = await open();
+    const { storage, write, text } = use(fixture);
     await write("1.snap", "first");
     await storage.point("latest.snap", "1.snap", options);
 
@@ -186,19 +189,19 @@ function pointing(open: Open): void {
 
 function removing(open: Open, large: Buffer): void {
   it("removes one object, and does not mind if it is gone already", async () => {
-    await using place = await open();
-    for (const name of ["a.snap", "a.snap.json"]) await place.put(name);
+    await using fixture = await open();
+    for (const name of ["a.snap", "a.snap.json"]) await fixture.put(name);
 
-    await use(place).storage.remove("a.snap", options);
-    await use(place).storage.remove("a.snap", options);
+    await use(fixture).storage.remove("a.snap", options);
+    await use(fixture).storage.remove("a.snap", options);
 
-    expect(await use(place).keys()).toEqual(["a.snap.json"]);
+    expect(await use(fixture).keys()).toEqual(["a.snap.json"]);
   });
 
   it("removes what a write left behind only if it is ours and old enough, and no finished object", async () => {
-    await using place = await open();
-    const { storage, keys } = use(place);
-    for (const name of ["a.snap", "theirs.snap.tmp"]) await place.put(name);
+    await using fixture = await open();
+    const { storage, keys } = use(fixture);
+    for (const name of ["a.snap", "theirs.snap.tmp"]) await fixture.put(name);
     const [reached, killed] = [Promise.withResolvers<void>(), Promise.withResolvers<never>()];
     const stuck = async function* (): AsyncGenerator<Uint8Array> {
       yield large;
@@ -207,7 +210,7 @@ function removing(open: Open, large: Buffer): void {
     };
     const writing = storage.write("b.snap", stuck(), options);
     await reached.promise;
-    const { unfinished } = place;
+    const { unfinished } = fixture;
     if (unfinished) await waitFor("the write", async () => ((await unfinished()) === 1 ? true : undefined));
     const leftAfter = async (before: number, isOurs: (key: string) => boolean) => {
       await storage.removeUnfinished({ ...options, before, isOurs });

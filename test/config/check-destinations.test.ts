@@ -1,31 +1,36 @@
 import { describe, expect, it } from "@jest/globals";
-import { checkPlaces } from "../../src/config/check-places.ts";
+import { checkDestinations } from "../../src/config/check-destinations.ts";
 import { Backup } from "../../src/config/sections/backup/backup.ts";
 
-/** One cluster for each place, named c0, c1 … */
-function problemsOf(...places: readonly object[]): readonly string[] {
-  const clusters = places.map((place, at) => ({ name: `c${at}`, backups: [Backup.parse({ name: "b", ...place })] }));
-  return checkPlaces({ clusters }).map(({ path, severity, message }) => `${severity} ${path.join(".")}: ${message}`);
+/** One cluster for each destination, named c0, c1 … */
+function problemsOf(...destinations: readonly object[]): readonly string[] {
+  const clusters = destinations.map((destination, at) => ({
+    name: `c${at}`,
+    backups: [Backup.parse({ name: "b", ...destination })],
+  }));
+  return checkDestinations({ clusters }).map(
+    ({ path, severity, message }) => `${severity} ${path.join(".")}: ${message}`,
+  );
 }
 
 const s3 = (settings: object) => ({ s3: { bucket: "backups", ...settings } });
 
-describe("the settings of a place", () => {
+describe("the settings of a backup destination", () => {
   it.each([
     [{ ...s3({}), prefix: "prod-" }, "prefix: this `prefix` is for a `directory`"],
     [s3({ sessionToken: { env: "T" } }), "s3.sessionToken: `sessionToken` needs `accessKeyId`"],
     [s3({ externalId: "ours" }), "s3.externalId: `externalId` needs `roleArn`"],
     [s3({ kmsKeyId: "alias/k", encryption: "sse-s3" }), "s3.kmsKeyId: `kmsKeyId` needs `encryption: sse-kms`"],
-  ])("are refused if they would have no effect: %j", (place, problem) => {
-    expect(problemsOf(place)).toEqual([expect.stringContaining(`error clusters.0.backups.0.${problem}`)]);
+  ])("are refused if they would have no effect: %j", (destination, problem) => {
+    expect(problemsOf(destination)).toEqual([expect.stringContaining(`error clusters.0.backups.0.${problem}`)]);
   });
 
   it.each([
     [s3({ prefix: "prod" }), s3({ prefix: "prod2/" })],
     [{ directory: "/backups/" }, { directory: "/backups", prefix: "stage-" }],
     [{ gcs: { bucket: "backups" } }, { gcs: { bucket: "backups", prefix: "stage/" } }],
-  ])("get a warning if they cover another cluster's backups: %j, %j", (...places) => {
-    expect(problemsOf(...places)).toEqual([
+  ])("get a warning if they cover another cluster's backups: %j, %j", (...destinations) => {
+    expect(problemsOf(...destinations)).toEqual([
       expect.stringContaining("warning clusters.0.backups.0: the backups of cluster c1 count here too"),
     ]);
   });
@@ -38,7 +43,7 @@ describe("the settings of a place", () => {
       { directory: "/backups", suffix: ".prod" },
       { directory: "/backups", suffix: ".stage" },
     ],
-  ])("get none if the clusters are apart: %j, %j", (...places) => {
-    expect(problemsOf(...places)).toEqual([]);
+  ])("get none if the clusters are apart: %j, %j", (...destinations) => {
+    expect(problemsOf(...destinations)).toEqual([]);
   });
 });

@@ -83,7 +83,7 @@ export function s3Failure(error: unknown, signal: AbortSignal, bucket: Bucket, t
     `${why}; ${advice}`,
   );
   const hint = reason === "unreachable" || reason === "timeout" ? proxyHint(bucket) : "";
-  const message = `cannot ${task.task} in ${placeOf(bucket)}: ${said}${hint}`;
+  const message = `cannot ${task.task} in ${describeBucket(bucket)}: ${said}${hint}`;
   if (mark === "archived") return new Archived(message);
   return new FailureError({ reason, message, retryable: TRANSIENT.has(reason) });
 }
@@ -143,9 +143,9 @@ export function isMissing(error: unknown): boolean {
 }
 
 /** `s3://bucket/prefix at host:port`, without the rest of the endpoint's URL. */
-function placeOf({ bucket, prefix, endpoint }: Bucket): string {
-  const place = `s3://${bucket}/${prefix}`;
-  return endpoint === undefined ? place : `${place} at ${new URL(endpoint).host}`;
+function describeBucket({ bucket, prefix, endpoint }: Bucket): string {
+  const location = `s3://${bucket}/${prefix}`;
+  return endpoint === undefined ? location : `${location} at ${new URL(endpoint).host}`;
 }
 
 function verdictOn(error: unknown): Verdict {

@@ -6,7 +6,7 @@ import process from "node:process";
 import { NoSuchObject } from "../../cloud/object-failures.ts";
 import { FailureError } from "../../lib/failure.ts";
 import type { BackupObject } from "../listing.ts";
-import { watchContent, type BackupStorage } from "../place.ts";
+import { watchContent, type BackupStorage } from "../destination-client.ts";
 import { bytesOf, ignoreVanished, openEntries, pathOf, readable, readObject } from "./directory-entries.ts";
 import { codeOf, failureOf } from "./directory-failure.ts";
 

@@ -8,11 +8,11 @@ import {
   PutObjectCommand,
   type S3Client,
 } from "@aws-sdk/client-s3";
-import { createS3Place } from "../../src/backup/places/s3.ts";
-import type { S3Options } from "../../src/backup/places/s3-client.ts";
+import { createS3Destination } from "../../src/backup/destinations/s3.ts";
+import type { S3Options } from "../../src/backup/destinations/s3-client.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { Secret } from "../../src/lib/secret.ts";
-import type { Place } from "../contracts/backup-place.contract.ts";
+import type { StorageFixture } from "../contracts/backup-storage.contract.ts";
 import { MOTO_KEYS } from "../support/moto.ts";
 
 /** The smallest part that S3 takes. */
@@ -27,9 +27,9 @@ export function keysOf({ accessKeyId, secretAccessKey }: typeof MOTO_KEYS): S3Op
 }
 
 export function s3Options(endpoint: string, bucket: string, more: Partial<S3Options> = {}): S3Options {
-  const place = { name: "s3", bucket, prefix: "", suffix: ".snap", region: "us-east-1", forcePathStyle: true };
+  const destination = { name: "s3", bucket, prefix: "", suffix: ".snap", region: "us-east-1", forcePathStyle: true };
   return {
-    ...place,
+    ...destination,
     endpoint,
     readCredentials: keysOf(MOTO_KEYS),
     ...more,
@@ -39,17 +39,17 @@ export function s3Options(endpoint: string, bucket: string, more: Partial<S3Opti
 
 let buckets = 0;
 
-/** A new bucket of that server. `more` may name another endpoint for the place, such as a proxy. */
-export async function openS3Place(
+/** A new bucket of that server. `more` may name another endpoint for the destination, such as a proxy. */
+export async function openS3Fixture(
   { endpoint, client }: { readonly endpoint: string; readonly client: S3Client },
   more: Partial<S3Options> = {},
-): Promise<Required<Place> & { readonly Bucket: string }> {
+): Promise<Required<StorageFixture> & { readonly Bucket: string }> {
   buckets += 1;
   const Bucket = `place-${buckets}`;
   await client.send(new CreateBucketCommand({ Bucket }));
   return {
     Bucket,
-    destination: createS3Place(s3Options(endpoint, Bucket, more)),
+    destination: createS3Destination(s3Options(endpoint, Bucket, more)),
     put: async (Key, bytes = 2000) =>
       void (await client.send(new PutObjectCommand({ Bucket, Key, Body: Buffer.alloc(bytes, "x") }))),
     // S3 reports whole seconds: the next object is newer only in the next one.

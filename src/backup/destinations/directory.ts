@@ -10,7 +10,7 @@ import {
   type BackupObject,
   type NameKind,
 } from "../listing.ts";
-import type { StoringPlace } from "../place.ts";
+import type { StorageDestination } from "../destination-client.ts";
 import { createIgnoredTally, createTally } from "../tally.ts";
 import { ignoreVanished, openEntries, pathOf, readable, readObject } from "./directory-entries.ts";
 import { codeOf, failureOf, REASONS } from "./directory-failure.ts";
@@ -19,13 +19,13 @@ import { createDirectoryStorage } from "./directory-storage.ts";
 type DirectoryOptions = Suffixes & {
   readonly name: string;
   readonly directory: string;
-  /** Entries whose name begins otherwise belong to another place. */
+  /** Entries whose name begins otherwise belong to another destination. */
   readonly prefix?: string | undefined;
   readonly opaque?: boolean | undefined;
 };
 
 /** One directory, without its subdirectories. Symbolic links do not count as backups. */
-export function createDirectoryPlace(options: DirectoryOptions): StoringPlace {
+export function createDirectoryDestination(options: DirectoryOptions): StorageDestination {
   const { name, directory, prefix = "", suffix, otherSuffix, opaque } = options;
   const check = createContentCheck(suffix, opaque);
   return {

@@ -13,7 +13,7 @@ import {
 import { CLOUD_LIMITS, createTransport, type CloudLimits, type Send } from "../../cloud/cloud-transport.ts";
 import type { FailureError } from "../../lib/failure.ts";
 import type { BackupObject } from "../listing.ts";
-import type { BackupStorage } from "../place.ts";
+import type { BackupStorage } from "../destination-client.ts";
 import { explainAzure, type AzureTask } from "./azure-failure.ts";
 import { followPages, partsOf, type Page } from "./cloud-pieces.ts";
 
@@ -42,7 +42,7 @@ type Call = {
 export function createAzureStorage(options: AzureOptions): BackupStorage {
   const { account, container, prefix, endpoint, proxies, limits = CLOUD_LIMITS } = options;
   const where = `azure://${account}/${container}/${prefix}`;
-  const place = endpoint === undefined ? where : `${where} at ${new URL(endpoint).host}`;
+  const location = endpoint === undefined ? where : `${where} at ${new URL(endpoint).host}`;
   const url = `${endpoint?.replace(/\/+$/u, "") ?? `https://${account}.blob.core.windows.net`}/${container}`;
   const send = createTransport({ limits, proxies, errorCodeOf: ({ headers }) => headers["x-ms-error-code"] });
   const logIn = createAzureLogin(options, limits);
@@ -54,7 +54,11 @@ export function createAzureStorage(options: AzureOptions): BackupStorage {
       return { login, container: await openContainer(url, login, carrier(send, signal, onDownload)) };
     },
     failure: (error) =>
-      cloudFailure(error, { what: `${what} in ${place}`, signal, explain: (refusal) => explainAzure(refusal, task) }),
+      cloudFailure(error, {
+        what: `${what} in ${location}`,
+        signal,
+        explain: (refusal) => explainAzure(refusal, task),
+      }),
   });
   return {
     where,

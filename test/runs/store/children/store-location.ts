@@ -5,7 +5,7 @@ import { openSqliteStore } from "../../../../src/runs/store/sqlite/open.ts";
 import type { Store } from "../../../../src/runs/store/store.ts";
 
 /** A store's location, as passed to a child process. Test passwords are not secrets. */
-export type Place =
+export type StoreLocation =
   | { readonly sqlite: string }
   | {
       readonly postgres: {
@@ -16,16 +16,16 @@ export type Place =
       };
     };
 
-/** The place that the first argument of this process names. */
-export function readPlace(): Place {
-  return JSON.parse(process.argv[2] ?? "") as Place;
+/** The location that the first argument of this process names. */
+export function readLocation(): StoreLocation {
+  return JSON.parse(process.argv[2] ?? "") as StoreLocation;
 }
 
 /** Opens the store that the first argument of this process names. */
-export async function openPlace(): Promise<Store> {
-  const place = readPlace();
-  if ("sqlite" in place) return openSqliteStore({ path: place.sqlite });
-  const { password, ...rest } = place.postgres;
+export async function openStoreFromArgs(): Promise<Store> {
+  const location = readLocation();
+  if ("sqlite" in location) return openSqliteStore({ path: location.sqlite });
+  const { password, ...rest } = location.postgres;
   const readPassword = async () => new Secret(password);
   return await openPostgresStore({
     ...rest,

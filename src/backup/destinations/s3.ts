@@ -1,8 +1,8 @@
 import type { _Object as S3Object, ListObjectsV2CommandOutput } from "@aws-sdk/client-s3";
 import { NoSuchObject } from "../../cloud/object-failures.ts";
 import type { BackupObject } from "../listing.ts";
-import { watchContent, type BackupStorage, type StoringPlace } from "../place.ts";
-import { createBucketPlace } from "./bucket.ts";
+import { watchContent, type BackupStorage, type StorageDestination } from "../destination-client.ts";
+import { createBucketDestination } from "./bucket.ts";
 import { createS3Opener, type OpenS3, type S3Options, type S3Session } from "./s3-client.ts";
 import { isMissing, s3Failure, UnusableResponseError, WRONG_SERVER, type S3Task } from "./s3-failure.ts";
 import { copyObject, uploadObject } from "./s3-upload.ts";
@@ -11,9 +11,9 @@ import { copyObject, uploadObject } from "./s3-upload.ts";
  * A bucket of S3 or a compatible server. Incomplete uploads are not counted, because S3 does not list them. No error
  * contains the credentials.
  */
-export function createS3Place(options: S3Options): StoringPlace {
+export function createS3Destination(options: S3Options): StorageDestination {
   const { name, suffix, otherSuffix, opaque, clock } = options;
-  return createBucketPlace({ name, suffix, otherSuffix, opaque, clock, storage: createS3Storage(options) });
+  return createBucketDestination({ name, suffix, otherSuffix, opaque, clock, storage: createS3Storage(options) });
 }
 
 const PUT = "s3:GetObject, s3:PutObject, s3:AbortMultipartUpload and s3:ListBucket";

@@ -1,5 +1,5 @@
-import { openPlace } from "../../app/backups.ts";
-import type { BackupStorage } from "../../backup/place.ts";
+import { openDestinationClient } from "../../app/backups.ts";
+import type { BackupStorage } from "../../backup/destination-client.ts";
 import { Backup } from "../../config/sections/backup/backup.ts";
 import type { ClusterConfig } from "../../config/sections/cluster.ts";
 import { suggestion } from "../../lib/nearest.ts";
@@ -18,7 +18,7 @@ type Wanted = {
 /** Opens the newest backup of a configured destination, or the named file in it. */
 export async function openDestination(cli: Cli, clusters: Clusters, wanted: Wanted): Promise<SnapshotSource> {
   const { io, env, signal } = cli;
-  const { list, storage } = openPlace(chooseBackup(clusters, wanted), { env });
+  const { list, storage } = openDestinationClient(chooseBackup(clusters, wanted), { env });
   if (storage === undefined)
     throw unreadable(wanted.destination, "refused", "it only reports backups and holds no files; name their place");
   const { file } = wanted;
@@ -50,13 +50,13 @@ function chooseBackup(clusters: Clusters, { destination, cluster }: Wanted): Bac
   throw unreadable(destination, "not-found", `there is no such destination${advice}`);
 }
 
-/** Opens an object with the settings of a configured place in the same bucket, or else with the SDK's default login. */
+/** Opens an object with the settings of a configured destination in the same bucket, or else with the SDK's default login. */
 export function openBucketUrl({ io, env, signal }: Cli, clusters: Clusters, url: string): SnapshotSource {
   const { root, key, settings } = parseBucketUrl(url, env);
   const [configured] = clusters
     .flatMap(({ name: cluster, backups }) =>
       backups.flatMap((backup) => {
-        const { storage } = openPlace(backup, { env });
+        const { storage } = openDestinationClient(backup, { env });
         if (storage === undefined || rootOf(storage) !== root) return [];
         const fit = key.startsWith(storage.keyOf("")) ? storage.where.length : 0;
         return [{ storage, fit, owner: `${backup.name} of ${cluster}` }];
@@ -68,7 +68,7 @@ export function openBucketUrl({ io, env, signal }: Cli, clusters: Clusters, url:
     return openObject(configured.storage, key, signal);
   }
   const parsed = Backup.safeParse({ name: url, ...settings });
-  const storage = parsed.success ? openPlace(parsed.data, { env }).storage : undefined;
+  const storage = parsed.success ? openDestinationClient(parsed.data, { env }).storage : undefined;
   if (storage === undefined) throw unreadable(url, "refused", `${root} is not a valid name; check the URL`);
   return openObject(storage, key, signal);
 }

@@ -1,6 +1,6 @@
-import type { BackupStorage } from "../backup/place.ts";
-import { createAzureStorage } from "../backup/places/azure.ts";
-import { createGcsStorage } from "../backup/places/gcs.ts";
+import type { BackupStorage } from "../backup/destination-client.ts";
+import { createAzureStorage } from "../backup/destinations/azure.ts";
+import { createGcsStorage } from "../backup/destinations/gcs.ts";
 import type { Azure } from "../config/sections/backup/azure.ts";
 import type { Gcs } from "../config/sections/backup/gcs.ts";
 import type { SecretSource } from "../config/sections/values.ts";

@@ -3,7 +3,7 @@ import { FailureError } from "../../lib/failure.ts";
 import { formatIsoTime } from "../../lib/iso-time.ts";
 import { kubernetesFailure, kubernetesStatusOf, openKubernetes, type KubernetesLogin } from "../../lib/kubernetes.ts";
 import type { BackupReport } from "../listing.ts";
-import type { BackupPlace } from "../place.ts";
+import type { DestinationClient } from "../destination-client.ts";
 import { listingOfReport } from "../report.ts";
 
 type CronJobAddress = KubernetesLogin & { readonly namespace: string; readonly name: string };
@@ -26,7 +26,7 @@ const CronJob = z.object({
 type CronJob = z.infer<typeof CronJob>;
 
 /** A Kubernetes CronJob that makes backups. Its success only says that its containers ended with exit code 0. */
-export function createCronJobPlace(name: string, address: CronJobAddress): BackupPlace {
+export function createCronJobDestination(name: string, address: CronJobAddress): DestinationClient {
   return { name, list: async (signal) => listingOfReport(reportOf(await getCronJob(address, signal), address)) };
 }
 
