@@ -198,7 +198,7 @@ const order = (room, index) =>
     `${room}/ may know only the folders before it in \`rooms\`. Declare the type here; the outer folder will fit it.`,
   );
 
-const keptApart = ([room, other, shared]) =>
+const independenceRule = ([room, other, shared]) =>
   rule(
     `${room}-without-${other}`,
     { path: `^src/${room}/` },
@@ -243,7 +243,7 @@ export default {
       "A new folder of src needs its line in `parts`, and a new top folder one in `rooms` and in ARCHITECTURE.md.",
     ),
     ...rooms.slice(0, -1).map(order),
-    ...apart.map(keptApart),
+    ...apart.map(independenceRule),
     ...names.map(importsOf),
     ...names.map(packagesOf),
     ...names.filter((part) => !parts[part].io).map(noIo),

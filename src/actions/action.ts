@@ -143,7 +143,7 @@ export type Action<N extends string = string, I extends z.ZodObject = z.ZodObjec
   readonly kubernetes?: readonly KubernetesNeed[];
 };
 
-/** The end of what a program wrote, redacted. `cut`: its beginning was not kept. */
+/** The redacted tail of a program's output. `cut`: earlier output was dropped. */
 type Printed = { readonly text: string; readonly cut: boolean };
 
 /** `perform` throws this when a program ends badly, so that people see what it wrote. */

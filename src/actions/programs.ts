@@ -160,8 +160,8 @@ function aborted(program: string): FailureError {
   });
 }
 
-/** What would be kept of a program that writes this text. */
-export function keptOutput(written: string): Pick<ProcessEnd, "output" | "cut" | "stdout"> {
+/** The output that would be captured from a program that writes this text. */
+export function capturedOutput(written: string): Pick<ProcessEnd, "output" | "cut" | "stdout"> {
   const tail = createOutputTail();
   tail.push(Buffer.from(written));
   const { text: output, cut } = tail.text();
@@ -177,7 +177,7 @@ type OutputTail = {
   readonly whole: () => string;
 };
 
-/** More is kept than shown, so that redaction sees a secret in full. */
+/** More is buffered than shown, so that redaction sees a secret in full. */
 const HELD_BYTES = 64 * 1024;
 const SHOWN_CHARS = 8 * 1024;
 

@@ -65,7 +65,7 @@ const LATE_WITHIN_MS = 60_000;
 /** The servers of a Prometheus pair start an alert up to one evaluation interval apart, which is 1 m by default. */
 const STARTS_APART_MS = 60_000;
 /** Earlier incidents are kept so that their cards can still be edited. */
-const EARLIER_KEPT = 5;
+const MAX_EARLIER_INCIDENTS = 5;
 
 /** The state of a group after a notification. `truncated` is the number of alerts that `max_alerts` cut off. */
 export function nextGroup(known: AlertGroup | undefined, incoming: AlertGroup, truncated: number): AlertGroup {
@@ -81,7 +81,7 @@ export function nextGroup(known: AlertGroup | undefined, incoming: AlertGroup, t
       ...withTruncated(incoming, [], truncated),
       // An alert can come back with its old start time, which must not claim the runs of the earlier card.
       incidentAt: Math.max(Math.min(incoming.startsAt, incoming.receivedAt), isNext ? known.receivedAt : 0),
-      earlier: [...(earlier ?? []), last].slice(-EARLIER_KEPT),
+      earlier: [...(earlier ?? []), last].slice(-MAX_EARLIER_INCIDENTS),
     };
   return {
     ...withTruncated(incoming, known.alerts, truncated),
@@ -167,13 +167,13 @@ function withTruncated(incoming: AlertGroup, before: readonly AlertFact[], trunc
   // The others probably ended with the listed ones, so they are not shown as firing.
   if (incoming.status === "resolved") return { ...incoming, status: "firing", notShown: truncated };
   const listed = startsOf(incoming);
-  const kept = firingOf(before)
+  const stillFiring = firingOf(before)
     .filter(({ fingerprint }) => !listed.has(fingerprint))
     .toSorted((left, right) => right.startsAt - left.startsAt)
     .slice(0, Math.min(truncated, MOST_ALERTS - incoming.alerts.length));
-  const alerts = [...incoming.alerts, ...kept];
+  const alerts = [...incoming.alerts, ...stillFiring];
   const startsAt = Math.min(...alerts.map((alert) => alert.startsAt));
-  return { ...incoming, alerts, startsAt, notShown: truncated - kept.length };
+  return { ...incoming, alerts, startsAt, notShown: truncated - stillFiring.length };
 }
 
 function startsOf({ alerts }: AlertGroup): ReadonlyMap<string, number> {

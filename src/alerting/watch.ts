@@ -4,7 +4,7 @@ import { cacheAge, type Clock, type Timers, type Timestamp } from "../lib/clock.
 import { toFailure } from "../lib/failure.ts";
 import type { Logger } from "../lib/logger.ts";
 import { createPaced, type Paced } from "../lib/pace.ts";
-import { holdLock, type KeptLock, type TimedLock } from "../lib/timed-lock.ts";
+import { holdLock, type RenewingLock, type TimedLock } from "../lib/timed-lock.ts";
 import type { AlertFact, AlertGroup, AlertStore } from "../runs/runner/ports.ts";
 import type { AlertmanagerClient } from "./alertmanager.ts";
 import { isOwnGroup, raiseAlerts } from "./own-alerts.ts";
@@ -48,8 +48,8 @@ export class Watch {
   readonly #failures = new Map<string, string>();
   readonly #paced = new Map<string, Paced>();
   readonly #following: Paced;
-  #lock: KeptLock | undefined;
-  #locking: Promise<KeptLock | undefined> | undefined;
+  #lock: RenewingLock | undefined;
+  #locking: Promise<RenewingLock | undefined> | undefined;
 
   constructor(options: WatchOptions) {
     this.#options = options;

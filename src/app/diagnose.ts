@@ -8,7 +8,7 @@ import { createReads } from "../exporter/cluster-reads.ts";
 import { wait, type Clock } from "../lib/clock.ts";
 import { silentLogger } from "../lib/logger.ts";
 import type { ClusterIdentity, IdentityMemory } from "../vault/cluster.ts";
-import type { Reader } from "../vault/kept-answers.ts";
+import type { Reader } from "../vault/response-cache.ts";
 import { briefly, openDiagnosis, type DiagnosisOptions } from "./open-diagnosis.ts";
 import { systemClock, systemTimers } from "./system.ts";
 import { peekStore, viewUnopened } from "./view-store.ts";
@@ -27,7 +27,7 @@ export function createPollCluster(
     await diagnosis.poll(createReads(cluster, { clock, signal, timeoutMs, reader, native: DIAGNOSIS_NATIVE }));
 }
 
-/** What checks and actions use of a diagnosis. Gates, probes, goals and guards NEVER get a kept answer. */
+/** The diagnosis as a service for checks and actions. Gates, probes, goals and guards NEVER get a cached response. */
 export function diagnosisServices(
   diagnosis: Diagnosis,
   clock: Clock,

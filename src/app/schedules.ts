@@ -11,7 +11,7 @@ import { createScheduleMemory } from "../runs/store/schedule-memory.ts";
 import type { Served } from "./start-server.ts";
 import { derivedId, systemClock } from "./system.ts";
 
-/** Starts the runs that are due by the current configuration. If one schedule throws, the others are still kept. */
+/** Starts the runs that are due by the current configuration. If one schedule throws, the others still run. */
 export async function keepSchedules(served: Served, signal: AbortSignal): Promise<void> {
   const { reloadable, schedules, logger } = served;
   if (!reloadable.runbooks.isLoaded()) return;

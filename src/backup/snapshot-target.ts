@@ -20,7 +20,7 @@ export type SnapshotStore = {
   readonly find: (name: string, options: { readonly signal: AbortSignal }) => Promise<ReadSnapshot | undefined>;
 };
 
-type KeptSnapshot = Pick<ReadSnapshot, "bytes" | "sha256" | "index"> & { readonly name: string };
+type StoredSnapshot = Pick<ReadSnapshot, "bytes" | "sha256" | "index"> & { readonly name: string };
 
 /** Without a `destination`, the cluster's first one is meant. */
 type Options = { readonly signal: AbortSignal; readonly destination?: string | undefined };
@@ -35,8 +35,8 @@ export type SnapshotTarget = {
     name: string,
     content: AsyncIterable<Uint8Array>,
     options: Options & { readonly origin?: SnapshotOrigin },
-  ) => Promise<KeptSnapshot>;
-  readonly find: (cluster: string, name: string, options: Options) => Promise<KeptSnapshot | undefined>;
+  ) => Promise<StoredSnapshot>;
+  readonly find: (cluster: string, name: string, options: Options) => Promise<StoredSnapshot | undefined>;
 };
 
 /**
@@ -64,10 +64,10 @@ export function createSnapshotTarget(
     describe: (cluster, destination) => lookUp(cluster, destination)?.where,
     check: async (cluster, options) => await storeOf(cluster, options).check?.(options),
     save: async (cluster, name, content, options) =>
-      kept(name, await storeOf(cluster, options).save(plain(name), content, options)),
+      toStoredSnapshot(name, await storeOf(cluster, options).save(plain(name), content, options)),
     find: async (cluster, name, options) => {
       const found = await storeOf(cluster, options).find(plain(name), options);
-      return found === undefined ? undefined : kept(name, found);
+      return found === undefined ? undefined : toStoredSnapshot(name, found);
     },
   };
 }
@@ -80,6 +80,6 @@ function plain(name: string): string {
   );
 }
 
-function kept(name: string, { bytes, sha256, index }: ReadSnapshot): KeptSnapshot {
+function toStoredSnapshot(name: string, { bytes, sha256, index }: ReadSnapshot): StoredSnapshot {
   return { name, bytes, sha256, index };
 }

@@ -24,7 +24,7 @@ export type Tally = {
 };
 
 /** Enough to still find the last good backup after a week of broken nightly ones. */
-const NEWEST_KEPT = 8;
+const MAX_NEWEST = 8;
 
 /** The count, the oldest, and the newest objects with distinct content: a copy is not the previous backup. */
 type Group = { count: number; oldest?: BackupObject; newest: readonly BackupObject[] };
@@ -125,7 +125,7 @@ function addTo(group: Group, object: BackupObject, order: DateOrder = "day-first
   if (same !== undefined && isNewer(same, object, order)) return;
   const others = same === undefined ? group.newest : group.newest.filter((other) => other !== same);
   const at = others.findIndex((other) => isNewer(object, other, order));
-  group.newest = others.toSpliced(at === -1 ? others.length : at, 0, object).slice(0, NEWEST_KEPT);
+  group.newest = others.toSpliced(at === -1 ? others.length : at, 0, object).slice(0, MAX_NEWEST);
 }
 
 /** S3 reports whole seconds only, and a copy job writes many objects in one. The name breaks ties. */

@@ -127,7 +127,7 @@ function roleCommands(
           `audience=${shellWord(account.audience)}`,
         ]),
     `token_policies=${needed.map((each) => POLICY_NAMES[each]).join(",")}`,
-    part === "operator" ? OPERATOR_TOKEN : KEPT_TOKEN,
+    part === "operator" ? OPERATOR_TOKEN : RENEWABLE_TOKEN,
   ];
   return [
     `export ${program.toUpperCase()}_NAMESPACE=${shellWord(namespace)}\nprepare_auth ${shellWord(mount)}\n`,
@@ -142,7 +142,7 @@ function roleCommands(
 }
 
 /** sealwatch renews this token, and logs in again when it has ended. The `default` policy lets it renew. */
-const KEPT_TOKEN = "token_ttl=1h token_max_ttl=24h token_no_default_policy=false token_type=service";
+const RENEWABLE_TOKEN = "token_ttl=1h token_max_ttl=24h token_no_default_policy=false token_type=service";
 
 /** It lives for one approved call. Tokens with a number of uses, and batch tokens, mint nothing. */
 const OPERATOR_TOKEN = "token_ttl=5m token_max_ttl=5m token_no_default_policy=true token_type=service token_num_uses=0";

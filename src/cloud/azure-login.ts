@@ -38,7 +38,7 @@ export function createAzureLogin(
   };
 }
 
-/** A token is kept until it expires or the client secret changes. `otherWays` names the settings for other logins. */
+/** A token is cached until it expires or the client secret changes. `otherWays` names the settings for other logins. */
 export function createEntraLogin(
   options: EntraLoginOptions,
   limits: CloudLimits,

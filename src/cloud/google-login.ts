@@ -21,7 +21,7 @@ const SCOPES = ["https://www.googleapis.com/auth/cloud-platform"];
 /** Google's libraries want a project, and would run `gcloud` to find one. Calls on objects name none. */
 export const ANY_PROJECT = "-";
 
-/** Gives the headers that authorise a request. A token is kept until it expires or the credentials change. */
+/** Returns the headers that authorise a request. A token is cached until it expires or the credentials change. */
 export function createGcsLogin(
   options: GcsLoginOptions,
   limits: CloudLimits,

@@ -179,12 +179,12 @@ function keyOf(path: DocumentPath): string {
 function without(value: unknown, removed: readonly DocumentPath[]): unknown {
   const keys = new Set(removed.map(keyOf));
   const copy = (held: unknown, path: DocumentPath): unknown => {
-    const isKept = (step: PropertyKey): boolean => !keys.has(keyOf([...path, step]));
+    const isRemaining = (step: PropertyKey): boolean => !keys.has(keyOf([...path, step]));
     if (Array.isArray(held))
-      return held.flatMap((each: unknown, index) => (isKept(index) ? [copy(each, [...path, index])] : []));
+      return held.flatMap((each: unknown, index) => (isRemaining(index) ? [copy(each, [...path, index])] : []));
     if (typeof held !== "object" || held === null) return held;
-    const kept = Object.entries(held).filter(([key]) => isKept(key));
-    return Object.fromEntries(kept.map(([key, each]) => [key, copy(each, [...path, key])]));
+    const remaining = Object.entries(held).filter(([key]) => isRemaining(key));
+    return Object.fromEntries(remaining.map(([key, each]) => [key, copy(each, [...path, key])]));
   };
   return copy(value, []);
 }
@@ -195,12 +195,12 @@ function pathInWhole(path: DocumentPath, removed: readonly DocumentPath[]): Docu
   const found: PropertyKey[] = [];
   for (const step of path) {
     const isRemoved = (index: number): boolean => keys.has(keyOf([...found, index]));
-    found.push(typeof step === "number" ? keptIndex(step, isRemoved) : step);
+    found.push(typeof step === "number" ? originalIndex(step, isRemoved) : step);
   }
   return found;
 }
 
-function keptIndex(nth: number, isRemoved: (index: number) => boolean): number {
+function originalIndex(nth: number, isRemoved: (index: number) => boolean): number {
   let index = 0;
   for (let left = nth; left > 0 || isRemoved(index); index++) if (!isRemoved(index)) left--;
   return index;

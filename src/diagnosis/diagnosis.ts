@@ -117,7 +117,7 @@ export function createDiagnosis(
         ...observation,
         thresholds: reads.thresholds,
         facts,
-        last: { ...before?.last, ...keptOf(facts) },
+        last: { ...before?.last, ...valuesToRemember(facts) },
       };
       const result = evaluateCluster(problems, seen, before);
       // Of two concurrent polls, keep the one that began later. A memory far in the future comes from a wrong clock.
@@ -242,11 +242,11 @@ function recentValue(
   return isFresh && before?.leader !== undefined && before.leader === leaderOf(lead) ? last : undefined;
 }
 
-function keptOf(facts: Seen["facts"]): Seen["last"] {
+function valuesToRemember(facts: Seen["facts"]): Seen["last"] {
   return Object.fromEntries(
     Object.entries(facts).flatMap(([name, fact]: [string, Reading<unknown>]) => {
-      const kept = "unknown" in fact ? fact.first : fact;
-      return kept === undefined ? [] : [[name, kept]];
+      const dated = "unknown" in fact ? fact.first : fact;
+      return dated === undefined ? [] : [[name, dated]];
     }),
   );
 }

@@ -45,7 +45,7 @@ export function evaluateCluster(
     .flatMap(({ problem, findings }) => findings.map((finding) => toFound(problem, finding, { seen, since })))
     .toSorted(byWeight);
   const isConsequence = (each: FoundProblem): boolean => found.some((cause) => explains(problems, cause, each));
-  const kept = Object.entries(since).filter(([key]) => unknown.some(({ name }) => key.startsWith(`${name} `)));
+  const carriedOver = Object.entries(since).filter(([key]) => unknown.some(({ name }) => key.startsWith(`${name} `)));
   return {
     evaluation: withSafeAdvice(problems, {
       cluster: seen.cluster,
@@ -72,7 +72,10 @@ export function evaluateCluster(
       at: seen.at,
       leader: leaderOf(seen.lead),
       last: seen.last,
-      since: Object.fromEntries([...kept, ...found.map((each) => [keyOf(each.name, each), each.since] as const)]),
+      since: Object.fromEntries([
+        ...carriedOver,
+        ...found.map((each) => [keyOf(each.name, each), each.since] as const),
+      ]),
     },
   };
 }

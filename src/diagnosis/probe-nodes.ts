@@ -21,7 +21,7 @@ export const NODE_STATES = [
 /** A request to a node that failed, with the reason. */
 export type Refusal = Failure & {
   readonly path: "sys/health" | "sys/seal-status" | "sys/leader";
-  /** What kept us out, if the node itself may be fine. */
+  /** The reason that we could not connect, if the node itself may be fine. */
   readonly obstacle: Obstacle | undefined;
   readonly internalError?: string | undefined;
 };

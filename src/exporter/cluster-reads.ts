@@ -14,7 +14,7 @@ import { FailureError } from "../lib/failure.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import { sysMetrics } from "../vault/endpoints/server.ts";
 import { tokenLookupSelf } from "../vault/endpoints/tokens.ts";
-import type { CacheRequester, Reader } from "../vault/kept-answers.ts";
+import type { CacheRequester, Reader } from "../vault/response-cache.ts";
 import type { VaultNode } from "../vault/node.ts";
 import type { CollectContext } from "./collector.ts";
 import { readCue, signalsOf } from "./cues.ts";
@@ -40,21 +40,24 @@ export function createReads(cluster: VaultCluster, wanted: ReadOptions): Cluster
   const { native: names, samplesOf, reader = "fresh", ...limits } = wanted;
   const { clock } = limits;
   const options = { ...limits, cluster, ...createSharedReads(limits) };
-  const kept = cluster.keptAnswers?.isOn() === true ? cluster.keptAnswers : undefined;
-  const requester = { reader, clock, at: kept === undefined ? 0 : clock.now() };
+  const cache = cluster.responseCache?.isOn() === true ? cluster.responseCache : undefined;
+  const requester = { reader, clock, at: cache === undefined ? 0 : clock.now() };
   let hasOtherStorage = false;
   const pacing: Pacing = {
-    kept,
+    cache,
     requester,
     cueOf: async (cue) => await readCue(cue, reads, names),
     hasOtherStorage: () => hasOtherStorage,
     got: new Map(),
   };
-  const paced = (probe: NodeProbe): NodeProbe => ({ ...probe, node: kept ? paceNode(probe.node, pacing) : probe.node });
+  const paced = (probe: NodeProbe): NodeProbe => ({
+    ...probe,
+    node: cache ? paceNode(probe.node, pacing) : probe.node,
+  });
   const everyProbe = once(async () => {
     const all = await probeNodes(options);
     hasOtherStorage = all.some(({ seal }) => !["raft", "", undefined].includes(seal?.storageType));
-    kept?.follow(signalsOf(cluster, all), clock.now());
+    cache?.follow(signalsOf(cluster, all), clock.now());
     return all.map(paced);
   });
   const probes = once(async () => maskForeignNodes(cluster, await everyProbe()));
@@ -63,7 +66,7 @@ export function createReads(cluster: VaultCluster, wanted: ReadOptions): Cluster
   const reads: ClusterReads = {
     ...limits,
     cluster,
-    isFresh: reader === "fresh" || kept === undefined,
+    isFresh: reader === "fresh" || cache === undefined,
     everyProbe,
     probes,
     active,
@@ -71,7 +74,7 @@ export function createReads(cluster: VaultCluster, wanted: ReadOptions): Cluster
     native: once(async () => await (samplesOf?.(cluster.name) ?? nativeSamples(await active(), names, limits))),
     slowNative: async (call) => await samplesWithin(await found(), names, call),
     nativeReusedFrom: async () => {
-      if (kept === undefined) return undefined;
+      if (cache === undefined) return undefined;
       const [node] = await Promise.all([active(), reads.native().catch(() => undefined)]);
       // Passthrough reads the page at the configured address.
       const pageOf = (name = ""): CacheRequester | undefined => pacing.got.get(readName(name, sysMetrics))?.by;

@@ -46,12 +46,12 @@ export async function readCue(cue: Cue, reads: Reads, names: readonly string[]):
 
 type Growth = { readonly at: Timestamp; readonly values: ReadonlyMap<string, number>; readonly growing: string };
 
-/** By a cluster's kept answers, and then by metric. */
+/** Keyed by a cluster's response cache, and then by metric. */
 const growths = new WeakMap<object, Map<string, Growth>>();
 
 async function growingSeries(metric: string, samples: readonly NativeSample[], reads: Reads): Promise<string> {
   const reusedFrom = await reads.nativeReusedFrom();
-  const owner = reads.cluster.keptAnswers ?? reads.cluster;
+  const owner = reads.cluster.responseCache ?? reads.cluster;
   const known = growths.get(owner) ?? new Map<string, Growth>();
   const before = known.get(metric);
   if (before !== undefined && before.at >= (reusedFrom ?? Infinity)) return before.growing;

@@ -2,12 +2,12 @@ import type { CallOptions, VaultStream } from "../vault/call.ts";
 import type { Cue, Endpoint, StreamedEndpoint } from "../vault/endpoint.ts";
 import { irrevocableLeases } from "../vault/endpoints/leases.ts";
 import { autopilotState, raftConfiguration } from "../vault/endpoints/raft.ts";
-import type { CachedResponse, CacheRequester, KeptAnswers } from "../vault/kept-answers.ts";
+import type { CachedResponse, CacheRequester, ResponseCache } from "../vault/response-cache.ts";
 import type { VaultNode } from "../vault/node.ts";
 
 export type Pacing = {
   /** Without a cache, reads are shared only within the poll. */
-  readonly kept: KeptAnswers | undefined;
+  readonly cache: ResponseCache | undefined;
   readonly requester: CacheRequester;
   readonly cueOf: (cue: Cue) => Promise<string | undefined>;
   /** False until the nodes have named their storage. */
@@ -24,10 +24,10 @@ export function readName(node: string, { path }: Pick<StreamedEndpoint, "path">)
  * A node for one poll. Each read is made once, however many collectors want it, within the first one's time limit. A
  * read that declares a read interval may get the response of an earlier poll.
  */
-export function paceNode(node: VaultNode, { kept, requester, cueOf, hasOtherStorage, got }: Pacing): VaultNode {
+export function paceNode(node: VaultNode, { cache, requester, cueOf, hasOtherStorage, got }: Pacing): VaultNode {
   const reads = new Map<string, Map<unknown, Promise<unknown>>>();
   const paced = async <T>({ pace, ...request }: StreamedEndpoint, read: () => Promise<T>, call: CallOptions = {}) => {
-    if (kept === undefined || pace === undefined) return await read();
+    if (cache === undefined || pace === undefined) return await read();
     const [key, what] = [JSON.stringify([node.name, request]), readName(node.name, request)];
     const cue = pace.cue && cueOf(pace.cue);
     // A first read does not wait for it.
@@ -36,7 +36,7 @@ export function paceNode(node: VaultNode, { kept, requester, cueOf, hasOtherStor
       intervals: pace.intervals,
       intervalsIfAbsent: hasOtherStorage() ? pace.intervalsWithoutRaft : undefined,
     };
-    const response = await kept.get({ ...lasting, key, path: request.path, what, cue, call, read }, requester);
+    const response = await cache.get({ ...lasting, key, path: request.path, what, cue, call, read }, requester);
     got.set(what, response);
     return response.value;
   };
@@ -55,7 +55,7 @@ export function paceNode(node: VaultNode, { kept, requester, cueOf, hasOtherStor
     irrevocableLeases: async (call) => await once(irrevocableLeases, () => node.irrevocableLeases(call), call),
     autopilotState: async (call) => await once(autopilotState, () => node.autopilotState(call), call),
     stream: async (endpoint, call) => {
-      if (kept === undefined || endpoint.pace === undefined) return await node.stream(endpoint, call);
+      if (cache === undefined || endpoint.pace === undefined) return await node.stream(endpoint, call);
       let own: VaultStream | undefined;
       const read = async (): Promise<Page | undefined> => {
         const page = await readAhead(await node.stream(endpoint, call));
@@ -71,7 +71,7 @@ export function paceNode(node: VaultNode, { kept, requester, cueOf, hasOtherStor
 }
 
 /** Limits the memory for one node's metrics, which have 0.5 MB with 300 mounts. Each reader streams a longer page. */
-const KEPT_BYTES = 4 * 1024 * 1024;
+const MAX_CACHED_BYTES = 4 * 1024 * 1024;
 
 type Page = Pick<VaultStream, "headers"> & {
   readonly chunks: readonly Uint8Array[];
@@ -81,7 +81,7 @@ type Page = Pick<VaultStream, "headers"> & {
 async function readAhead({ headers, body }: VaultStream): Promise<Page> {
   const rest = body[Symbol.asyncIterator]();
   const chunks: Uint8Array[] = [];
-  for (let bytes = 0; bytes <= KEPT_BYTES;) {
+  for (let bytes = 0; bytes <= MAX_CACHED_BYTES;) {
     const next = await rest.next();
     if (next.done === true) return { headers, chunks };
     chunks.push(next.value);

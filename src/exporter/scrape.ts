@@ -5,7 +5,7 @@ import { toFailure, type Failure, type FailureReason } from "../lib/failure.ts";
 import type { Logger } from "../lib/logger.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import { isDrSecondary } from "../vault/endpoints/health.ts";
-import type { Reader } from "../vault/kept-answers.ts";
+import type { Reader } from "../vault/response-cache.ts";
 import { createReads, type ClusterReads, type ReadOptions } from "./cluster-reads.ts";
 import type { CollectContext, Collector, Family, Outcome } from "./collector.ts";
 import type { PassthroughConfig } from "./native/family-rules.ts";

@@ -23,7 +23,7 @@ export type Vitals = {
 };
 
 export const VITAL_STEP_MS = 120_000;
-const KEPT_MS = 3 * 3_600_000;
+const RETENTION_MS = 3 * 3_600_000;
 
 /** An older value is not shown as the current one. */
 const FRESH_MS = 120_000;
@@ -72,22 +72,22 @@ const RULES = [
 
 export const VITAL_COLLECTORS: readonly string[] = RULES.map(({ collector }) => collector);
 
-type Kept = Pick<Vital, "value" | "why" | "points"> & { readonly at: Timestamp; readonly outcome: Outcome };
+type VitalHistory = Pick<Vital, "value" | "why" | "points"> & { readonly at: Timestamp; readonly outcome: Outcome };
 
 export function createVitals(clock: Clock): Vitals {
-  const kept = new Map<string, Kept>();
+  const histories = new Map<string, VitalHistory>();
   return {
     note: (outcomes) => {
       for (const outcome of outcomes)
         for (const rule of RULES.filter(({ collector }) => collector === outcome.collector)) {
           const key = `${outcome.cluster} ${rule.name}`;
-          if (!hasSameCount(outcome, kept.get(key)?.outcome))
-            kept.set(key, follow(rule, { outcome, at: clock.now() }, kept.get(key)));
+          if (!hasSameCount(outcome, histories.get(key)?.outcome))
+            histories.set(key, follow(rule, { outcome, at: clock.now() }, histories.get(key)));
         }
     },
     of: (cluster) =>
       RULES.flatMap((rule) => {
-        const last = kept.get(`${cluster} ${rule.name}`);
+        const last = histories.get(`${cluster} ${rule.name}`);
         return last !== undefined && isWithoutRaft(last.outcome) ? [] : [toVital(rule, last, clock.now())];
       }),
   };
@@ -97,9 +97,13 @@ function isWithoutRaft({ collector, families, failure, outOfSight }: Outcome): b
   return collector === "raft" && families.length === 0 && (failure ?? outOfSight) === undefined;
 }
 
-function follow(rule: Rule, { outcome, at }: Pick<Kept, "outcome" | "at">, before: Kept | undefined): Kept {
+function follow(
+  rule: Rule,
+  { outcome, at }: Pick<VitalHistory, "outcome" | "at">,
+  before: VitalHistory | undefined,
+): VitalHistory {
   const values = rule.read(outcome, before?.outcome);
-  const points = (before?.points ?? []).filter(([step]) => step > at - KEPT_MS && step <= at);
+  const points = (before?.points ?? []).filter(([step]) => step > at - RETENTION_MS && step <= at);
   if (values.length === 0)
     return { at, outcome, points, value: undefined, why: (outcome.failure ?? outcome.outOfSight)?.message ?? NOTHING };
   const value = rule.worst(...values);
@@ -119,10 +123,10 @@ const NOTHING = "the last look gave no value";
 
 function toVital(
   { name, title, unit, collector }: (typeof RULES)[number],
-  kept: Kept | undefined,
+  history: VitalHistory | undefined,
   now: Timestamp,
 ): Vital {
-  const { at, value, why, points = [] } = kept ?? {};
+  const { at, value, why, points = [] } = history ?? {};
   if (at !== undefined && Math.abs(now - at) <= FRESH_MS) return { name, title, unit, at, value, why, points };
   return { name, title, unit, at, points, value: undefined, why: `the collector ${collector} has not run lately` };
 }

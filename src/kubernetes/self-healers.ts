@@ -78,7 +78,7 @@ export function readSelfHealer(healer: SelfHealer): Request<SelfHealerState> {
           }));
       const { metadata, spec } = SelfHealerResponse.parse(response);
       const { isActive, setting } = read(spec);
-      const kept = version === undefined ? OPERATOR_REPLICAS : metadata.annotations?.[STOPPED_FROM];
+      const saved = version === undefined ? OPERATOR_REPLICAS : metadata.annotations?.[STOPPED_FROM];
       return {
         kind,
         namespace,
@@ -86,7 +86,7 @@ export function readSelfHealer(healer: SelfHealer): Request<SelfHealerState> {
         resourceVersion: metadata.resourceVersion,
         isActive,
         setting: JSON.stringify(setting),
-        stoppedFrom: isActive ? undefined : kept,
+        stoppedFrom: isActive ? undefined : saved,
       };
     },
   };

@@ -34,7 +34,7 @@ export type HoldOptions = {
 };
 
 /** A lock that renews itself. `lost` aborts when another replica has the lock, or may have it by now. */
-export type KeptLock = { readonly lost: AbortSignal; readonly release: () => Promise<void> };
+export type RenewingLock = { readonly lost: AbortSignal; readonly release: () => Promise<void> };
 
 /**
  * Takes a lock and keeps renewing it; undefined while another replica holds it. A process that was suspended for longer
@@ -47,7 +47,7 @@ export async function holdLock({
   clock,
   timers,
   ttlMs = LOCK_TTL_MS,
-}: HoldOptions): Promise<KeptLock | undefined> {
+}: HoldOptions): Promise<RenewingLock | undefined> {
   const now = () => ({ at: clock.now(), ttlMs });
   const hold = await lock.acquire(name, now());
   if (hold === undefined) return undefined;

@@ -244,11 +244,11 @@ export function compare(expected: Expectation, facts: Facts): readonly Differenc
 
 /** Merges two lists, with `-` before expected lines that are missing and `+` before unexpected ones. */
 export function diff(expected: readonly string[], got: readonly string[]): readonly string[] {
-  const kept = longestCommon(expected, got);
+  const common = longestCommon(expected, got);
   const lines: string[] = [];
   let from = 0;
   let to = 0;
-  for (const line of [...kept, undefined]) {
+  for (const line of [...common, undefined]) {
     while (from < expected.length && expected[from] !== line) lines.push(`- ${expected[from++]}`);
     while (to < got.length && got[to] !== line) lines.push(`+ ${got[to++]}`);
     if (line === undefined) break;

@@ -2,7 +2,7 @@ import type { FailureError } from "../lib/failure.ts";
 import type { AuthStats, CallOptions } from "./call.ts";
 import type { NodeDiscovery } from "./discovery/node-discovery.ts";
 import type { SysHealth, SysLeader } from "./endpoints/health.ts";
-import type { KeptAnswers } from "./kept-answers.ts";
+import type { ResponseCache } from "./response-cache.ts";
 import type { VaultNode } from "./node.ts";
 import type { OneAddress } from "./one-address/one-address.ts";
 
@@ -21,7 +21,7 @@ export type VaultCluster = {
   /** Only if the configuration has one address and no discovery. */
   readonly oneAddress?: OneAddress | undefined;
   /** Only in the server. Polls use the cache; a call on one of `nodes` always reaches Vault. */
-  readonly keptAnswers?: KeptAnswers | undefined;
+  readonly responseCache?: ResponseCache | undefined;
   /** Only if the configuration has `clients`. */
   readonly clients?: ClusterClients | undefined;
   readonly runsInPods?: boolean;

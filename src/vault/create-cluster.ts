@@ -8,8 +8,8 @@ import { openClients } from "./clients.ts";
 import type { IdentityMemory, Product, VaultCluster } from "./cluster.ts";
 import { readClusterIdentity } from "./cluster-identity.ts";
 import { createClusterTokens, type ClusterTokens, type LoginDependencies, type TokenConfig } from "./cluster-tokens.ts";
-import { createKeptAnswers } from "./kept-answers.ts";
-import { keepConnections } from "./kept-connections.ts";
+import { createResponseCache } from "./response-cache.ts";
+import { keepConnections } from "./keep-alive.ts";
 import type { NodeAddress } from "./live-nodes.ts";
 import { createLiveNodes } from "./live-nodes.ts";
 import { metricsAddressOf, withMetricsListener } from "./metrics-listener.ts";
@@ -57,9 +57,9 @@ export function createVaultCluster(config: ClusterAddress, dependencies: Cluster
   const [tokens, clients] = [createClusterTokens(config, around), clientsOf(config, around)];
   const { discovery, report = () => {}, readIntervalMs } = dependencies;
   const open = createOpener(config, tokens, dependencies);
-  const keptAnswers = readIntervalMs && createKeptAnswers(readIntervalMs);
+  const responseCache = readIntervalMs && createResponseCache(readIntervalMs);
   const lone =
-    discovery === undefined ? loneAddressOf(config, { open, clusterId: reach.clusterId, keptAnswers }) : undefined;
+    discovery === undefined ? loneAddressOf(config, { open, clusterId: reach.clusterId, responseCache }) : undefined;
   const live = createLiveNodes({ configured: config.nodes, discovery, report, transportFor: open, ...lone?.source });
   const question = () => ({
     cluster: config.name,
@@ -79,7 +79,7 @@ export function createVaultCluster(config: ClusterAddress, dependencies: Cluster
     },
     ...(discovery === undefined ? {} : { discovery }),
     oneAddress: lone?.oneAddress,
-    keptAnswers,
+    responseCache,
     clients,
     runsInPods: config.kubernetes !== undefined || discovery?.kind === "kubernetes",
     node: (name) => live.named(name) ?? otherNode(cluster, name),
@@ -160,7 +160,7 @@ function transportsOf(
       idleMs,
     });
   return (node) => {
-    // A kept connection would tie a load balancer's address to one node behind it.
+    // A keep-alive connection would tie a load balancer's address to one node behind it.
     const mayBeBalancer = config.nodes.length === 1 && config.nodes[0]?.name === node.name;
     if (time === undefined || readIntervalMs === undefined || mayBeBalancer) return open(node);
     return keepConnections((idleMs) => open(node, idleMs), time);

@@ -25,10 +25,10 @@ const BY_CHANCE = /^sealwatch_(?:host_|server_|logins_total|login_seconds_total)
 /** What a page says of a cluster in one state, comparable: names of nodes by their part, values that move and series that match left out. */
 export function comparable(page: string, parts: Readonly<Record<string, string>>, except?: RegExp): string {
   const lines = page.split("\n").filter((line) => line.startsWith("sealwatch_"));
-  const kept = lines.filter(
+  const included = lines.filter(
     (line) => ![BY_THE_CLOCK, ELSEWHERE, BY_CHANCE, except].some((pattern) => pattern?.test(line)),
   );
-  return `${kept
+  return `${included
     .map((line) => withParts(withoutMovingValue(line), parts))
     .toSorted()
     .join("\n")}\n`;

@@ -24,17 +24,17 @@ describe("the watches of KMS keys", () => {
       signed.push(headers.authorization ?? "");
       response.end('{"KeyMetadata":{"KeyState":"Disabled"}}');
     });
-    const [kept, old, added] = ["kept", "old", "added"].map((name) => key(name, server.endpoint)) as [
+    const [unchanged, old, added] = ["kept", "old", "added"].map((name) => key(name, server.endpoint)) as [
       KmsKey,
       KmsKey,
       KmsKey,
     ];
     const env = { ID: "AKIACONFIGURED", SECRET: "secret" };
-    const watches = createKeyWatches([{ name: "prod", kmsKeys: [kept, old] }], { env }, silentLogger);
+    const watches = createKeyWatches([{ name: "prod", kmsKeys: [unchanged, old] }], { env }, silentLogger);
     watches.all[0]?.start();
     await waitFor("the key's state", async () => watches.all[0]?.reading().description);
 
-    watches.follow([{ name: "prod", kmsKeys: [kept, added] }, { name: "shamir" }]);
+    watches.follow([{ name: "prod", kmsKeys: [unchanged, added] }, { name: "shamir" }]);
     const known = watches.all.map((watch) => [watch.key, watch.reading().description?.state]);
     watches.follow([]);
 

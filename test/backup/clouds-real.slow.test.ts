@@ -48,7 +48,7 @@ describeOnBoth(["vault", "openbao", "azurite", "fake-gcs-server"], "a real snaps
   };
 
   it.each(["gcs", "azure"] as const)(
-    "%s: is kept only if whole, listed, verified, and seen by doctor",
+    "%s: is stored only if intact, listed, verified, and seen by doctor",
     async (kind) => {
       const entry = { name: "cloud", [kind]: { ...(await destinations[kind]()), prefix: "prod/" } };
       const { storage, list } = openDestinationClient(Backup.parse(entry), { env }) as StorageDestination;

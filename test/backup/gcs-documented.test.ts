@@ -64,7 +64,7 @@ const write = async (endpoint: string, more = {}) =>
   await gcsAt(endpoint, "bucket", more).write("a.snap", inPieces(CONTENT, 70_001), never);
 
 describe("a resumable upload to Cloud Storage", () => {
-  it("sends the rest of a part of which the server kept only the beginning", async () => {
+  it("sends the rest of a part of which the server stored only the beginning", async () => {
     await using server = await serveUploads({ arrives: (body) => body.subarray(0, PART_BYTES) });
 
     await write(server.endpoint, { limits: { ...QUICK, partBytes: 3 * PART_BYTES } });

@@ -32,9 +32,9 @@ async function made(command: string, snapshot: Buffer = REAL): Promise<Buffer> {
 }
 
 async function read(file: Buffer, piece = 65_536) {
-  const kept: Uint8Array[] = [];
-  const facts = await readBackup(inPieces(file, piece), { signal, keep: async (each) => void kept.push(each) });
-  return { ...facts, kept: Buffer.concat(kept) };
+  const chunks: Uint8Array[] = [];
+  const facts = await readBackup(inPieces(file, piece), { signal, keep: async (each) => void chunks.push(each) });
+  return { ...facts, kept: Buffer.concat(chunks) };
 }
 
 const PACKED = [
@@ -62,9 +62,9 @@ describeWith(["zstd"], "a packed snapshot", () => {
       const file = await made(command, snapshot);
       const sha256 = createHash("sha256").update(snapshot).digest("hex");
       for (const piece of [snapshot === REAL ? 61 : 70_001, file.length]) {
-        const { kept, ...facts } = await read(file, piece);
+        const { kept: chunks, ...facts } = await read(file, piece);
         expect(facts).toMatchObject({ packedIn, sha256, bytes: snapshot.length });
-        expect(kept.equals(snapshot)).toBe(true);
+        expect(chunks.equals(snapshot)).toBe(true);
       }
     }
   });

@@ -22,9 +22,9 @@ describe("readSnapshot", () => {
 
   it("hands every piece on before it goes on, and nothing else", async () => {
     const file = packSnapshot(snapshotParts());
-    const kept: Uint8Array[] = [];
-    await readSnapshot(inPieces(file, 10), { signal, keep: async (piece) => void kept.push(piece) });
-    expect(Buffer.concat(kept).equals(file)).toBe(true);
+    const chunks: Uint8Array[] = [];
+    await readSnapshot(inPieces(file, 10), { signal, keep: async (piece) => void chunks.push(piece) });
+    expect(Buffer.concat(chunks).equals(file)).toBe(true);
   });
 
   it("reads the attributes and the binary size with which tar says more than 8 GiB", async () => {

@@ -63,10 +63,10 @@ describeWith(["moto"], "snapshots in a bucket of a real S3 server", () => {
 
   it("keeps a whole snapshot below the prefix, and finds it again", async () => {
     const on = await world();
-    const kept = await on.save(inPieces(FILE, 50));
-    expect(kept).toMatchObject({ bytes: FILE.length, index: 41 });
+    const saved = await on.save(inPieces(FILE, 50));
+    expect(saved).toMatchObject({ bytes: FILE.length, index: 41 });
     expect((await on.read()).equals(FILE)).toBe(true);
-    expect(await on.place.find("night.snap", { signal })).toEqual(kept);
+    expect(await on.place.find("night.snap", { signal })).toEqual(saved);
     expect(await on.uploads()).toEqual([]);
     expect(on.place.where).toBe(`s3://${on.Bucket}/vault/`);
   });
@@ -75,9 +75,9 @@ describeWith(["moto"], "snapshots in a bucket of a real S3 server", () => {
     const on = await world();
     // Random, so that gzip leaves it at its length: three parts of 16 MiB.
     const file = packSnapshot(snapshotParts(randomBytes(36 * 1024 * 1024)));
-    const kept = await on.save(inPieces(file, 1024 * 1024));
-    expect(kept.bytes).toBe(file.length);
-    expect(await on.place.find("night.snap", { signal })).toEqual(kept);
+    const saved = await on.save(inPieces(file, 1024 * 1024));
+    expect(saved.bytes).toBe(file.length);
+    expect(await on.place.find("night.snap", { signal })).toEqual(saved);
   });
 
   it("leaves neither an object nor an upload of a snapshot that was cut off", async () => {
@@ -125,10 +125,10 @@ describeWith(["moto"], "snapshots in a bucket of a real S3 server", () => {
       await using server = await serveS3Proxy(moto.endpoint, support);
       const on = await world(server.endpoint);
 
-      const kept = await on.save(inPieces(FILE, 50));
+      const saved = await on.save(inPieces(FILE, 50));
 
       expect((await on.read()).equals(FILE)).toBe(true);
-      expect(await on.place.find("night.snap", { signal })).toEqual(kept);
+      expect(await on.place.find("night.snap", { signal })).toEqual(saved);
       expect(server.partChecksums).toEqual([support === "knows" ? "x-amz-checksum-crc32" : "content-md5"]);
       expect(await on.uploads()).toEqual([]);
       expect(on.warnings).toEqual(support === "refuses" ? [expect.stringContaining("refuses If-None-Match")] : []);

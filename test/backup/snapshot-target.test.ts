@@ -25,12 +25,12 @@ describe("snapshots in a directory", () => {
 
   it("keeps a whole snapshot, for its owner alone, and finds it again", async () => {
     await using on = await world();
-    const kept = await on.save(inPieces(FILE, 50));
-    expect(kept).toMatchObject({ name: "night.snap", bytes: FILE.length, index: 41 });
+    const saved = await on.save(inPieces(FILE, 50));
+    expect(saved).toMatchObject({ name: "night.snap", bytes: FILE.length, index: 41 });
     expect(await on.files()).toEqual(["night.snap"]);
     expect((await readFile(join(on.path, "night.snap"))).equals(FILE)).toBe(true);
     expect((await stat(join(on.path, "night.snap"))).mode & 0o777).toBe(0o600);
-    expect(await on.target.find("prod", "night.snap", { signal })).toEqual(kept);
+    expect(await on.target.find("prod", "night.snap", { signal })).toEqual(saved);
     expect(on.target.describe("prod")).toBe(on.path);
   });
 

@@ -34,7 +34,7 @@ async function openBucket(endpoint: string) {
   return createS3Destination({ ...bucket, ...location });
 }
 
-let kept: Awaited<ReturnType<typeof openBucket>> | undefined;
+let cached: Awaited<ReturnType<typeof openBucket>> | undefined;
 
 /** Each gives the number of backups that it found. A round opens and closes what it uses, as ours does at each refresh. */
 const sides: Readonly<Record<string, (location: string) => Promise<number>>> = {
@@ -50,7 +50,7 @@ const sides: Readonly<Record<string, (location: string) => Promise<number>>> = {
   },
   s3: async (endpoint) => (await (await openBucket(endpoint)).list(never)).objects,
   // One destination for all rounds: the first, which is not counted, is its full listing.
-  incremental: async (endpoint) => (await (kept ??= await openBucket(endpoint)).list(never)).objects,
+  incremental: async (endpoint) => (await (cached ??= await openBucket(endpoint)).list(never)).objects,
   readdir: async (directory) => {
     const names = await readdir(directory);
     for (const name of names) await lstat(join(directory, name));

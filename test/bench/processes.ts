@@ -53,7 +53,7 @@ export async function serveWith(
       nodes: addresses.map((address, node) => ({ name: `vault-${node}`, address })),
     })),
     ...more,
-    // Otherwise scrapes without a pause would time only the kept answers.
+    // Otherwise scrapes without a pause would time only the cached responses.
     exporter: { readInterval: "0s", ...more.exporter },
   };
   await writeFile(join(path, "sealwatch.json"), JSON.stringify(config));

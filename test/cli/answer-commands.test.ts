@@ -5,7 +5,7 @@ import { terminalUser } from "../../src/app/system.ts";
 import { attemptId, T0, toAttempted, toGate, toManual } from "../runs/engine/run-specification.ts";
 import { call } from "./captured-io.ts";
 import { startClusterFiles, type ClusterFiles } from "./cluster-files.ts";
-import { keepRuns } from "./kept-runs.ts";
+import { keepRuns } from "./stored-runs.ts";
 
 const people = [
   { name: "bob", role: "approver", cli: terminalUser() },

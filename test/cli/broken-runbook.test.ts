@@ -4,7 +4,7 @@ import { describe, expect, it } from "@jest/globals";
 import { toGate } from "../runs/engine/run-specification.ts";
 import { call } from "./captured-io.ts";
 import { startClusterFiles, type ClusterFiles } from "./cluster-files.ts";
-import { keepRuns } from "./kept-runs.ts";
+import { keepRuns } from "./stored-runs.ts";
 
 const GOOD = `id: good
 title: It is good

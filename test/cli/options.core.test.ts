@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from "@jest/globals";
 import { terminalUser } from "../../src/app/system.ts";
 import { attemptId, T0, toAttempted, toGate, toManual } from "../runs/engine/run-specification.ts";
 import { startClusterFiles, type ClusterFiles } from "./cluster-files.ts";
-import { keepRuns } from "./kept-runs.ts";
+import { keepRuns } from "./stored-runs.ts";
 import type { Line, CommandResult } from "./lines-process.ts";
 import { startSlackFiles, TOKENS } from "./slack-files.ts";
 

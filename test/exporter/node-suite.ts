@@ -134,8 +134,8 @@ export function nodeSuite(product: ServerProduct): void {
 
     old.suspend();
     try {
-      // The first calls go over kept connections and the next ones over new ones. A scrape that misses its deadline has no
-      // state at all, so it gets a time limit that a busy machine can keep.
+      // The first calls go over keep-alive connections and the next ones over new ones. A scrape that misses its
+      // deadline has no state at all, so it gets a time limit that a busy machine can keep.
       for (const page of [await scrape(), await scrape()]) {
         expect(stateOf(page, old)).toBe("unreachable");
         expect(page.get(of("node_failure_info", old, ',reason="timeout"'))).toBe(1);

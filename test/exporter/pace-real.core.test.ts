@@ -49,7 +49,7 @@ async function expectRemovedMember(cluster: OpenBaoCluster, watch: Watch): Promi
   expect(valuesOf(await watch.scrape(), "raft_voters")).toEqual([2]);
 }
 
-describeOnBoth(["vault", "openbao", "openssl"], "kept answers and connections", (product) => {
+describeOnBoth(["vault", "openbao", "openssl"], "cached responses and connections", (product) => {
   it("cost two scrapers at most five audited requests in 15 s, and hide no change", async () => {
     await using cluster = await openBaoForTest({ product, nodes: 3, multiplier: 5 });
     const leader = await cluster.activeNode();

@@ -96,7 +96,7 @@ describe("audited reads", () => {
   });
 });
 
-describe("a kept setting", () => {
+describe("a cached setting", () => {
   it("is not read again for a node that is reached at another address than it advertises", async () => {
     await using vault = await startSimulatedCluster({ clock: systemClock });
     using relay = await startRelay(vault.nodes[0]?.address ?? "");

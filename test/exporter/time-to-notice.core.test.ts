@@ -5,7 +5,7 @@ import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
 import { createReads } from "../../src/exporter/cluster-reads.ts";
 import { license } from "../../src/exporter/collectors/license.ts";
 import { startSimulatedCluster, type SimulatedCluster } from "../../src/sandbox/vault/simulated-cluster.ts";
-import { createKeptAnswers } from "../../src/vault/kept-answers.ts";
+import { createResponseCache } from "../../src/vault/response-cache.ts";
 import { readRules, SUBJECTS } from "../alerts/read-alerts.ts";
 import { fakeCluster } from "./cluster-fixture.ts";
 import { INTERVAL_MS, startPacedWatch } from "./paced-watch.ts";
@@ -94,14 +94,14 @@ describe("a critical problem", () => {
 
 it("a new licence is read at the next scrape", async () => {
   const health = recorded("vault-enterprise-health");
-  const keptAnswers = createKeptAnswers(() => INTERVAL_MS);
+  const responseCache = createResponseCache(() => INTERVAL_MS);
   const readsAt = async (now: number, expiry: string): Promise<number> => {
     const cluster = fakeCluster({
       nodes: [{ name: "vault-0", state: "active", health: { hasVaultOnlyKeys: true, enterprise: true } }],
       answers: { "sys/health": { ...health, license: { expiry_time: expiry } } },
     });
     const limits = { clock: { now: () => now }, signal: new AbortController().signal, timeoutMs: 9000 };
-    const reads = createReads({ ...cluster, keptAnswers }, { ...limits, native: [], reader: "scrape" });
+    const reads = createReads({ ...cluster, responseCache }, { ...limits, native: [], reader: "scrape" });
     await license.collect({ ...reads, note: () => {} });
     return cluster.calls.filter(({ path }) => path === "sys/license/status").length;
   };

@@ -15,19 +15,19 @@ function world(changes: (lock: TimedLock) => Partial<TimedLock> = () => ({})) {
 describe("holdLock", () => {
   it("keeps what it took for as long as it lives, and nobody else gets it", async () => {
     const { time, hold } = world();
-    const kept = await hold();
+    const acquired = await hold();
 
     await time.advance(10 * LOCK_TTL_MS);
 
-    expect(kept?.lost.aborted).toBe(false);
+    expect(acquired?.lost.aborted).toBe(false);
     expect(await hold()).toBeUndefined();
   });
 
   it("leaves it to the next at once when it is given back, and sets no timer more", async () => {
     const { time, hold } = world();
-    const kept = await hold();
+    const acquired = await hold();
 
-    await kept?.release();
+    await acquired?.release();
 
     expect(time.pending()).toBe(0);
     expect(await hold()).toBeDefined();
@@ -35,12 +35,12 @@ describe("holdLock", () => {
 
   it("finds out that another took it while this process was stopped", async () => {
     const { time, lock, hold } = world();
-    const kept = await hold();
+    const acquired = await hold();
     expect(await lock.acquire("prod", { at: time.clock.now() + LOCK_TTL_MS, ttlMs: LOCK_TTL_MS })).toBeDefined();
 
     await time.leap(LOCK_TTL_MS);
 
-    expect(kept?.lost.aborted).toBe(true);
+    expect(acquired?.lost.aborted).toBe(true);
     expect(time.pending()).toBe(0);
   });
 
@@ -49,16 +49,16 @@ describe("holdLock", () => {
     const { time, hold } = world((lock) => ({
       renew: async (held, at) => await (away ? broken() : lock.renew(held, at)),
     }));
-    const kept = await hold();
+    const acquired = await hold();
 
     away = true;
     await time.advance(LOCK_TTL_MS - 1);
     away = false;
     await time.advance(LOCK_TTL_MS);
-    expect(kept?.lost.aborted).toBe(false);
+    expect(acquired?.lost.aborted).toBe(false);
 
     away = true;
     await time.advance(2 * LOCK_TTL_MS);
-    expect(kept?.lost.aborted).toBe(true);
+    expect(acquired?.lost.aborted).toBe(true);
   });
 });

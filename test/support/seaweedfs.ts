@@ -84,8 +84,8 @@ export async function startSeaweed(): Promise<RunningSeaweed> {
     "a volume of SeaweedFS",
     async () => await client.send(put, { abortSignal: AbortSignal.timeout(2000) }),
   );
-  const kept = resources.move();
-  return { endpoint, client, [Symbol.asyncDispose]: async () => await kept.disposeAsync() };
+  const owned = resources.move();
+  return { endpoint, client, [Symbol.asyncDispose]: async () => await owned.disposeAsync() };
 }
 
 /** Else each bucket gets volumes of its own, and in its first 15 s the master makes them only for the first. */

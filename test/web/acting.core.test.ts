@@ -177,8 +177,8 @@ describe("foreign text", () => {
 
     const response = await post(world, path, { type: "note", text: `use ${token}` }, world.as("alice"));
 
-    const kept = JSON.stringify(await world.app.core.store.runs.read(runId));
-    expect([await response.text(), kept, world.log()].map((text) => text.includes(token))).toEqual([
+    const stored = JSON.stringify(await world.app.core.store.runs.read(runId));
+    expect([await response.text(), stored, world.log()].map((text) => text.includes(token))).toEqual([
       false,
       false,
       false,

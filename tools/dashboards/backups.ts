@@ -161,7 +161,7 @@ const sizes = graph({
   runbook: "stale-backup",
 });
 
-const kept = graph({
+const retained = graph({
   title: "Backups kept",
   description: "Finished backups in each destination. The number stays level while old ones are deleted.",
   query: { "{{destination}}": highest("sealwatch_backup_objects", "destination") },
@@ -202,7 +202,7 @@ export const backups: Dashboard = {
   rows: [
     [destinations, newest, verified, partial],
     [restored, sinceRestored, restoreTime, oldest],
-    [ages, sizes, kept],
+    [ages, sizes, retained],
     [atRisk, needs, read],
     [{ ...drills, height: 15 }, schedules],
   ],

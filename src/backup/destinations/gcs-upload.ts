@@ -24,16 +24,16 @@ export async function sendPart({ url, send, signal }: Upload, part: Part, md5?: 
       if (part.isLast) return response.text;
       throw new ExplainedError("invalid-answer", "the server ended the upload before its last part", WRONG_SERVER);
     }
-    const kept = keptBytes(response);
-    if (kept === end && !part.isLast) return "";
-    if (kept <= start || kept > end)
-      throw new ExplainedError("invalid-answer", `the server has kept ${kept} of ${end} bytes`, WRONG_SERVER);
-    start = kept;
+    const persisted = persistedBytes(response);
+    if (persisted === end && !part.isLast) return "";
+    if (persisted <= start || persisted > end)
+      throw new ExplainedError("invalid-answer", `the server has kept ${persisted} of ${end} bytes`, WRONG_SERVER);
+    start = persisted;
   }
 }
 
 /** Google may keep only the beginning of a part. */
-function keptBytes({ headers }: CloudResponse): number {
+function persistedBytes({ headers }: CloudResponse): number {
   const last = /^bytes=0-(\d+)$/u.exec(headers["range"] ?? "")?.[1];
   return last === undefined ? 0 : Number(last) + 1;
 }

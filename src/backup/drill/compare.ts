@@ -22,7 +22,7 @@ export type Inventory = {
   readonly entities: Reading<number>;
 };
 
-/** Never throws: what cannot be read is kept as its failure. */
+/** Never throws: a part that cannot be read holds its failure. */
 export async function readInventory(read: Read): Promise<Inventory> {
   const paths = async (endpoint: Endpoint<readonly { readonly path: string }[]>): Promise<Names> =>
     (await read(endpoint)).map(({ path }) => path);

@@ -1,6 +1,6 @@
 import type { Timestamp } from "../../lib/clock.ts";
 
-/** What is kept of the last restore drill from one destination. */
+/** The stored result of the last restore drill from one destination. */
 export type DrillRecord = {
   readonly startedAt: Timestamp;
   readonly durationMs: number;

@@ -47,7 +47,7 @@ export type ScratchServer = {
   readonly start: (seal: "shamir" | "auto") => Promise<void>;
   /** Needs no closing: `destroy` ends the connections. */
   readonly connect: (tokens?: Tokens, namespace?: string) => VaultTransport;
-  /** Sends the kept snapshot to `snapshot-force`. The server answers before it restores. */
+  /** Sends the stored snapshot to `snapshot-force`. The server responds before it restores. */
   readonly restore: (rootToken: Secret, signal: AbortSignal) => Promise<void>;
   /** For the holders of key shares: `on HOST, as USER, run: COMMAND`. */
   readonly howToUnseal: string;

@@ -33,7 +33,7 @@ const MAX_HEAD_BYTES = 256 * 1024;
  * (field 2). The keys are confidential: they name mounts, roles and secrets, and never leave this file.
  */
 export function createStateWalk(): { readonly push: (piece: Buffer) => void; readonly end: () => StateFacts } {
-  const kept = new Map<string, Buffer | undefined>();
+  const sealRecords = new Map<string, Buffer | undefined>();
   let records = 0;
   let leases = 0;
   const splitter = createSplitter((head) => {
@@ -42,14 +42,14 @@ export function createStateWalk(): { readonly push: (piece: Buffer) => void; rea
     records += 1;
     if (LEASE.test(key)) leases += 1;
     else if (key === SEAL_CONFIG || key === RECOVERY_CONFIG || key === ROOT_KEY)
-      kept.set(key, bytesField(Buffer.from(head), 2));
+      sealRecords.set(key, bytesField(Buffer.from(head), 2));
     return true;
   });
   return {
     push: splitter.push,
     end: () => {
       if (!splitter.isAtEnd()) return {};
-      const seal = sealOf(kept);
+      const seal = sealOf(sealRecords);
       return { records, leases, ...(seal !== undefined && { seal }) };
     },
   };
@@ -92,15 +92,15 @@ function createSplitter(visit: (head: Buffer) => boolean) {
 }
 
 /** The seal's configuration is stored as plain JSON, because a sealed node must read it. */
-function sealOf(kept: ReadonlyMap<string, Buffer | undefined>): SnapshotSeal | undefined {
-  const config = fieldsOf(kept.get(SEAL_CONFIG));
+function sealOf(sealRecords: ReadonlyMap<string, Buffer | undefined>): SnapshotSeal | undefined {
+  const config = fieldsOf(sealRecords.get(SEAL_CONFIG));
   const type = config["type"];
   if (typeof type !== "string" || !/^[a-z][a-z0-9-]{0,31}$/u.test(type)) return undefined;
-  const split = type === "shamir" ? config : fieldsOf(kept.get(RECOVERY_CONFIG));
+  const split = type === "shamir" ? config : fieldsOf(sealRecords.get(RECOVERY_CONFIG));
   const shares = countOf(split["secret_shares"]);
   const threshold = countOf(split["secret_threshold"]);
   // BlobInfo.key_info.key_id. SHA256SUMS.sealed names the newest key, but after a rotation the older one unseals.
-  const keyId = printable(bytesField(bytesField(kept.get(ROOT_KEY), 5), 3)?.toString("utf8"));
+  const keyId = printable(bytesField(bytesField(sealRecords.get(ROOT_KEY), 5), 3)?.toString("utf8"));
   return {
     type,
     ...(keyId !== undefined && { keyId }),

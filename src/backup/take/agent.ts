@@ -3,7 +3,7 @@ import { wait, type Timers, type Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { FailureError, toFailure, type FailureReason } from "../../lib/failure.ts";
 import type { KeyedMutex } from "../../lib/keyed-mutex.ts";
-import { holdLock, type KeptLock, type TimedLock } from "../../lib/timed-lock.ts";
+import { holdLock, type RenewingLock, type TimedLock } from "../../lib/timed-lock.ts";
 import { factsOf, periodOf, type Job } from "./job.ts";
 import { createStallGuard, STALL_MS, type StallGuard } from "./stall-guard.ts";
 import type { TakenSnapshot } from "./take-snapshot.ts";
@@ -104,7 +104,7 @@ export class SnapshotAgent {
   /** The lock is the cluster's, so that two destinations never call the node at the same time. */
   async #underLock(): Promise<"done" | "failed" | "waiting"> {
     if (this.#stopping.signal.aborted) return "waiting";
-    let lock: KeptLock | undefined;
+    let lock: RenewingLock | undefined;
     try {
       lock = await holdLock({ ...this.#options, name: `snapshot/${this.#state.cluster}` });
     } catch (error) {

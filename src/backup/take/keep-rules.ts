@@ -33,7 +33,7 @@ const TIERS: readonly (readonly [name: keyof Keep, slotOf: (at: Timestamp) => nu
  * that follow it, and a gap counts for at most a day, or one period if that is longer. So neither a clock that jumps
  * ahead nor a long outage lets the whole history expire at once.
  */
-export async function keptBy<T extends Dated>(
+export async function applyKeepRules<T extends Dated>(
   snapshots: readonly T[],
   { keep, everyMs, isMixed, isIntact }: Counting<T>,
 ): Promise<ReadonlyMap<T, readonly string[]>> {

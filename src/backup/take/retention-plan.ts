@@ -1,6 +1,6 @@
 import type { Keep } from "../../config/sections/backup/take.ts";
 import type { Rules, Turn } from "./job.ts";
-import { keptBy } from "./keep-rules.ts";
+import { applyKeepRules } from "./keep-rules.ts";
 import type { Ledger } from "./ledger.ts";
 import { NO_OWNER, type Held } from "./survey.ts";
 
@@ -34,8 +34,8 @@ export async function planRetention(turn: Turn, planning: Planning): Promise<rea
     const own = dated.filter((held) => owners.get(held) === name || owners.get(held) === NO_OWNER);
     if (keep === undefined) return new Map(own.map((held) => [held, ["no `keep`"]]));
     const counting = { everyMs, isMixed: others.length > 0, isIntact };
-    const reasons = new Map(await keptBy(own, { ...counting, keep }));
-    for (const [held, needed] of await keptBy(own, { ...counting, keep: MINIMUM }))
+    const reasons = new Map(await applyKeepRules(own, { ...counting, keep }));
+    for (const [held, needed] of await applyKeepRules(own, { ...counting, keep: MINIMUM }))
       if (needed.length > 0 && reasons.get(held)?.length === 0) reasons.set(held, ["fallback for the newest"]);
     return reasons;
   };

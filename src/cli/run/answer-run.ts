@@ -99,7 +99,7 @@ export async function handOver(
 }
 
 /** Text up to this size is stored with its digest; of a larger file only the digest is stored. */
-export const KEPT_BYTES = 16 * 1024;
+export const MAX_STORED_BYTES = 16 * 1024;
 
 const LONGEST_NAME = 200;
 
@@ -120,7 +120,7 @@ export async function readEvidence(
   try {
     if (!(await stat(path)).isFile()) return { why: `cannot attach ${path}: it is not a file`, code: "inputs" };
     const { head, ...digest } = await digestFile(path);
-    const text = digest.bytes > KEPT_BYTES ? undefined : textOf(head);
+    const text = digest.bytes > MAX_STORED_BYTES ? undefined : textOf(head);
     const kind = findSecret(name) ?? findSecret(text ?? "");
     if (kind !== undefined) return { why: secretText(kind), code: "secret" };
     return { name, ...digest, text };
@@ -139,8 +139,8 @@ export async function attachFile(
     refused(terminal.io, evidence, json);
     return EXIT.badInput;
   }
-  const kept = evidence.text === undefined ? "its digest" : "its digest and its text";
-  terminal.io.err(`${evidence.name}: ${evidence.bytes} bytes, sha256:${evidence.sha256}; kept: ${kept}`);
+  const stored = evidence.text === undefined ? "its digest" : "its digest and its text";
+  terminal.io.err(`${evidence.name}: ${evidence.bytes} bytes, sha256:${evidence.sha256}; kept: ${stored}`);
   return await sendRunRequest(terminal, runId, (_run, by) => ({ type: "attach", runId, by, ...evidence }), json);
 }
 
@@ -152,7 +152,7 @@ async function digestFile(path: string): Promise<{ sha256: string; bytes: number
   for await (const chunk of createReadStream(path)) {
     const piece = chunk as Buffer;
     hash.update(piece);
-    if (bytes <= KEPT_BYTES) head.push(piece);
+    if (bytes <= MAX_STORED_BYTES) head.push(piece);
     bytes += piece.length;
   }
   return { sha256: hash.digest("hex"), bytes, head: Buffer.concat(head) };

@@ -52,8 +52,8 @@ type ApiResponse = { readonly status: number; readonly body: Part; readonly retr
 /** Applies, in this order: an injected fault, the rate limit, the token, the scope, the method. */
 export async function handleWebApi(api: WebApi, request: IncomingMessage, response: ServerResponse): Promise<void> {
   const call = readCall(request, await readBody(request));
-  const { token: _token, ...kept } = call.args;
-  api.context.workspace.payloads.push({ via: call.method, body: kept });
+  const { token: _token, ...recordedArgs } = call.args;
+  api.context.workspace.payloads.push({ via: call.method, body: recordedArgs });
   const fault = api.faults.take(call.method);
   if (fault === "silent") return;
   const result = responseTo(api, call, fault);

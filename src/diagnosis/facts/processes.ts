@@ -33,8 +33,8 @@ const SAME_START_MS = 5000;
 /** A process that began later after its predecessor was last seen leading was restarted as a standby. */
 const SOON_MS = 120_000;
 
-const RESTARTS_KEPT_MS = 1_800_000;
-const NODES_KEPT_MS = 86_400_000;
+const RESTART_RETENTION_MS = 1_800_000;
+const NODE_RETENTION_MS = 86_400_000;
 
 export const processes = defineFact<Processes>({
   policy: [{ path: "sys/metrics", capabilities: ["read"] }],
@@ -68,7 +68,9 @@ export function followProcesses({ leader, samples, version, at, skewMs }: Readin
   );
   if (started === undefined) return { leader, byNode: {}, restarts: [] };
   const now = { seenAt: at, version, startedAt: started * 1000, residentBytes, openFiles, maxFiles };
-  const known = new Map(Object.entries(before?.byNode ?? {}).filter(([, { seenAt }]) => at - seenAt < NODES_KEPT_MS));
+  const known = new Map(
+    Object.entries(before?.byNode ?? {}).filter(([, { seenAt }]) => at - seenAt < NODE_RETENTION_MS),
+  );
   const last = known.get(leader);
   const restart = last !== undefined && endedAsLeader(last, now, skewMs) && last;
   const restarts = [
@@ -78,7 +80,9 @@ export function followProcesses({ leader, samples, version, at, skewMs }: Readin
   return {
     leader,
     byNode: Object.fromEntries(known.set(leader, now)),
-    restarts: restarts.filter((each) => at - each.at < RESTARTS_KEPT_MS).toSorted((left, right) => left.at - right.at),
+    restarts: restarts
+      .filter((each) => at - each.at < RESTART_RETENTION_MS)
+      .toSorted((left, right) => left.at - right.at),
   };
 }
 

@@ -42,7 +42,7 @@ function emptyList(): { leases: number; readonly prefixes: string[]; prefixCount
 }
 
 /** Limits the response without its keys, and a single key. Vault's is a few hundred bytes, unless it has warnings. */
-const MAX_KEPT_BYTES = 64 * 1024;
+const MAX_BUFFERED_BYTES = 64 * 1024;
 
 /** A key and the comma after it. The last key of a list has no comma, and is left to `JSON.parse`. */
 const KEY = /[ \t\r\n]*"[^"\\]*(?:\\.[^"\\]*)*"[ \t\r\n]*,/uy;
@@ -79,10 +79,10 @@ export async function scanKeys(
   for await (const chunk of body) {
     const searched = rest.length;
     rest += Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length).toString("latin1");
-    const keysAt = head === undefined ? findKeys(rest.slice(0, MAX_KEPT_BYTES), searched) : undefined;
+    const keysAt = head === undefined ? findKeys(rest.slice(0, MAX_BUFFERED_BYTES), searched) : undefined;
     if (keysAt !== undefined) [head, rest] = [rest.slice(0, keysAt), rest.slice(keysAt)];
     if (head !== undefined) rest = cutKeys(rest);
-    if (rest.length > MAX_KEPT_BYTES) throw invalidResponse(what);
+    if (rest.length > MAX_BUFFERED_BYTES) throw invalidResponse(what);
   }
   // `null` stands for the keys that were cut out. If it is gone, a second member `keys` has replaced them.
   const wasCut = list.leases + list.prefixCount > 0;

@@ -68,7 +68,7 @@ export type ServiceClient = {
 
 /**
  * The HTTP client of every outside service. Secrets and TLS files are read for each request. Each request has its own
- * connection: on a kept one that the other side has closed, nobody could tell whether a change arrived.
+ * connection: on a reused one that the other side has closed, nobody could tell whether a change arrived.
  */
 export function createServiceClient(settings: HttpSettings, options: ServiceOptions): ServiceClient {
   const { environment = { env: {} } } = options;

@@ -65,8 +65,8 @@ export function describeExpired(holder: TokenHolder, clock: Clock): string | und
 }
 
 /**
- * Each holder's accounts, which outlast a change of name: one for where the token is kept, and one for the token. Runs
- * store them, so the second is keyed: without the session key, no guess at a token can be tested against it.
+ * Each holder's accounts, which outlast a change of name: one for where the token is stored, and one for the token.
+ * Runs store them, so the second is keyed: without the session key, no guess at a token can be tested against it.
  */
 export async function readTokenAccounts(
   people: readonly TokenHolder[],

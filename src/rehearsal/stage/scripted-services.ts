@@ -1,6 +1,6 @@
 import { CALL_OPTIONS, explained } from "../../actions/adapters/http-calls.ts";
 import { httpText } from "../../actions/own/http-request.ts";
-import { createExecCommands, keptOutput } from "../../actions/programs.ts";
+import { createExecCommands, capturedOutput } from "../../actions/programs.ts";
 import type { ActionServices, ExecCommands, HttpCalls, HttpProbes, ProcessEnd } from "../../actions/services.ts";
 import { argvText } from "../../actions/shared/programs.ts";
 import { toCommand } from "../../app/action-services.ts";
@@ -34,10 +34,10 @@ function scriptedPrograms({ exec }: OwnCalls, around: Around): ExecCommands {
     limitMs: number,
     signal: AbortSignal,
   ): Promise<ProcessEnd> => {
-    const kept = keptOutput(output);
-    if (fails === undefined) return { exitCode: exit, endedBy: "", timedOut: false, ...kept };
+    const storedOutput = capturedOutput(output);
+    if (fails === undefined) return { exitCode: exit, endedBy: "", timedOut: false, ...storedOutput };
     await pause(limitMs, { signal });
-    return { exitCode: -1, endedBy: "SIGTERM", timedOut: true, ...kept };
+    return { exitCode: -1, endedBy: "SIGTERM", timedOut: true, ...storedOutput };
   };
   return {
     names,

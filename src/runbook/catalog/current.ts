@@ -53,6 +53,6 @@ function withLastGood({ runbooks, broken }: LoadedCatalog, before: Runbooks): Ru
   const isUnread = broken.some(({ id }) => id === undefined);
   const keepsAll =
     isUnread && [...before].some(([id, { file }]) => runbooks.get(id)?.file !== file && !files.has(file));
-  const kept = [...before].filter(([id, { file }]) => keepsAll || (!runbooks.has(id) && files.has(file)));
-  return new Map([...new Map([...runbooks, ...kept])].sort(([left], [right]) => (left < right ? -1 : 1)));
+  const retained = [...before].filter(([id, { file }]) => keepsAll || (!runbooks.has(id) && files.has(file)));
+  return new Map([...new Map([...runbooks, ...retained])].sort(([left], [right]) => (left < right ? -1 : 1)));
 }

@@ -4,7 +4,7 @@ import type { OpenRun, Printed } from "./run.ts";
 export type PrintedView = {
   readonly caption: string;
   readonly text: string;
-  /** More was kept than `text` holds. */
+  /** More was stored than `text` holds. */
   readonly isShortened: boolean;
 };
 
@@ -15,11 +15,11 @@ const UNLIMITED: Room = { lines: Number.POSITIVE_INFINITY, characters: Number.PO
 /** Enough to decide by, and little enough to read on a phone. */
 export const LAST_LINES: Room = { lines: 12, characters: 1200 };
 
-export const NOT_KEPT = "the beginning was not kept";
+export const TRUNCATED_NOTE = "the beginning was not kept";
 
 /** The end of the output, as much as there is room for, under a caption that says what is missing. */
-export function viewPrinted({ text: kept, cut }: Printed, room: Room = UNLIMITED): PrintedView {
-  const lines = kept.trimEnd().split("\n");
+export function viewPrinted({ text: stored, cut }: Printed, room: Room = UNLIMITED): PrintedView {
+  const lines = stored.trimEnd().split("\n");
   const shown = lastThatFit(lines, room);
   const whole = shown.join("\n");
   const text = whole.length > room.characters ? `…${whole.slice(-room.characters)}` : whole;
@@ -27,7 +27,7 @@ export function viewPrinted({ text: kept, cut }: Printed, room: Room = UNLIMITED
   const last = shown.length === 1 ? "the last line" : `the last ${shown.length} lines`;
   const remarks = [
     ...(shown.length < lines.length ? [`${last} of ${lines.length}`] : cut ? [last] : []),
-    ...(cut ? [NOT_KEPT] : []),
+    ...(cut ? [TRUNCATED_NOTE] : []),
   ];
   const caption = remarks.length === 0 ? "The program wrote:" : `The program wrote (${remarks.join("; ")}):`;
   return { caption, text, isShortened };

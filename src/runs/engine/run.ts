@@ -46,7 +46,7 @@ export type Plan = {
   readonly withoutProof?: "answer-suffices" | "people-decide";
 };
 
-/** The end of what a program wrote. `cut`: its beginning was not kept. */
+/** The tail of a program's output. `cut`: its beginning was dropped. */
 export type Printed = { readonly text: string; readonly cut: boolean };
 
 export type Vote = { readonly by: Person; readonly at: Timestamp };

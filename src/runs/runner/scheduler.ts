@@ -92,7 +92,7 @@ type Due = { readonly schedule: Scheduled; readonly record: ScheduleRecord; read
 /** Limits the missed starts that are counted at once, because finding a thousand blocks for 0.3 s. */
 const MOST_COUNTED = 1000;
 
-/** Only the latest start is made up. Those before it are missed, but for one that a crash kept from being recorded. */
+/** Only the latest start is caught up. Earlier ones count as missed, except one that a crash prevented from being recorded. */
 async function settleEarlier(due: Due, deps: SchedulerDeps): Promise<ScheduleRecord> {
   const { schedule, record, dueAt } = due;
   const earlier: Timestamp[] = [];

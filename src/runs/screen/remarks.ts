@@ -81,7 +81,7 @@ export function passedChecks(run: AnyRun): string | undefined {
  * What is still shown of an instruction after its step: it may warn of what comes next. Nothing guards a remedy by
  * then, so only its prohibitions stay.
  */
-export function keptText(run: AnyRun, { id, status }: StepRecord): string {
+export function lastingText(run: AnyRun, { id, status }: StepRecord): string {
   if (status !== "done") return "";
   return (remedyAt(run, id) === undefined ? briefingOf(run, id).text : taskAnnotations(run, id).prohibitions) ?? "";
 }

@@ -75,9 +75,9 @@ const LINE = 400;
 export function fitLines(lines: readonly string[], budget: number, more: (left: number) => string): readonly Block[] {
   const fitted = lines.map((line) => cutMarkup(line, LINE));
   let sum = 0;
-  const kept = fitted.filter((line) => (sum += line.length + 1) <= budget);
-  const left = fitted.length - kept.length;
-  return pack(left === 0 ? kept : [...kept, more(left)]).map(section);
+  const included = fitted.filter((line) => (sum += line.length + 1) <= budget);
+  const left = fitted.length - included.length;
+  return pack(left === 0 ? included : [...included, more(left)]).map(section);
 }
 
 function pack(lines: readonly string[]): readonly string[] {

@@ -143,11 +143,11 @@ type SenderRole = {
 function createSenderRole(options: PublisherOptions, onIdle: () => void): SenderRole {
   const { permalink } = options.outgoing;
   const begin = () => ({ lanes: createLanes(), facts: createFacts(options), setBack: new AbortController() });
-  let kept = begin();
+  let session = begin();
   const clock = watchClock(options.clock, (milliseconds) => {
     options.logger.warn("the clock was set back; sending to slack begins anew", { milliseconds });
-    const { setBack } = kept;
-    kept = begin();
+    const { setBack } = session;
+    session = begin();
     setBack.abort();
   });
   const groups = createRunGroups(options.runs);
@@ -155,7 +155,7 @@ function createSenderRole(options: PublisherOptions, onIdle: () => void): Sender
   let dispatcher: Dispatcher | undefined;
   return {
     serve: async ({ signal: termEnds, isOurs }) => {
-      const { lanes, facts, setBack } = kept;
+      const { lanes, facts, setBack } = session;
       const signal = AbortSignal.any([termEnds, setBack.signal]);
       const rendering = { ...options, permalink, facts };
       const recent = createRecent(options.clock);
@@ -213,18 +213,18 @@ function split(subject: string): readonly [kind: string, rest: string] {
 
 /** A Home is published as a whole, once for each revision of its item in the outbox. */
 function homePlanner({ keepHome, rendering: { clock } }: Planner): (item: OutboxItem) => Plan {
-  const kept = new Map<string, { readonly revision: number; readonly againAt: number | undefined }>();
+  const published = new Map<string, { readonly revision: number; readonly againAt: number | undefined }>();
   return (item) => {
     const { subject, revision } = item;
-    const last = kept.get(subject);
+    const last = published.get(subject);
     if (last?.revision === revision) {
-      kept.delete(subject);
+      published.delete(subject);
       return { calls: [], againAt: last.againAt };
     }
     if (keepHome === undefined) return UP_TO_DATE;
     const send = async (): Promise<void> => {
       const againMs = await keepHome(item);
-      kept.set(subject, { revision, againAt: againMs === undefined ? undefined : clock.now() + againMs });
+      published.set(subject, { revision, againAt: againMs === undefined ? undefined : clock.now() + againMs });
     };
     return { calls: [{ id: subject, lane: HOME_LANE, rank: 3, order: 0, notBefore: 0, send }], againAt: undefined };
   };

@@ -1,7 +1,7 @@
 import { wait, type Clock, type Timers, type Timestamp } from "../../lib/clock.ts";
 import { toFailure } from "../../lib/failure.ts";
 import type { Logger } from "../../lib/logger.ts";
-import { holdLock, type KeptLock, type TimedLock } from "../../lib/timed-lock.ts";
+import { holdLock, type RenewingLock, type TimedLock } from "../../lib/timed-lock.ts";
 
 const NAME = "slack-sender";
 /** If the sender does not renew the lock for this long, another replica takes over. */
@@ -33,16 +33,16 @@ export async function serveTerms(options: SenderLockOptions): Promise<void> {
   const acquire = createAcquirer(options);
   while (!signal.aborted) {
     const watched = trackExpiry(options.lock);
-    const kept = await acquire(watched.lock);
-    if (kept === undefined) {
+    const heldLock = await acquire(watched.lock);
+    if (heldLock === undefined) {
       onOther();
       await wait(RETRY_MS, timers, signal);
       continue;
     }
-    const isOurs = (): boolean => !kept.lost.aborted && options.clock.now() < watched.until();
-    const term: Term = { signal: AbortSignal.any([kept.lost, signal]), isOurs };
+    const isOurs = (): boolean => !heldLock.lost.aborted && options.clock.now() < watched.until();
+    const term: Term = { signal: AbortSignal.any([heldLock.lost, signal]), isOurs };
     const isClean = await endsCleanly(options, serve(term));
-    await release(options, kept);
+    await release(options, heldLock);
     // Pause, so that a term that fails immediately does not cause a busy loop.
     if (!isClean) await wait(RETRY_MS, timers, signal);
   }
@@ -63,13 +63,13 @@ function createAcquirer({
   clock,
   timers,
   logger,
-}: SenderLockOptions): (lock: TimedLock) => Promise<KeptLock | undefined> {
+}: SenderLockOptions): (lock: TimedLock) => Promise<RenewingLock | undefined> {
   let lastError: string | undefined;
   return async (lock) => {
     try {
-      const kept = await holdLock({ lock, name: NAME, clock, timers, ttlMs: TTL_MS });
+      const heldLock = await holdLock({ lock, name: NAME, clock, timers, ttlMs: TTL_MS });
       lastError = undefined;
-      return kept;
+      return heldLock;
     } catch (error) {
       const { message } = toFailure(error);
       if (message !== lastError)
@@ -80,9 +80,9 @@ function createAcquirer({
   };
 }
 
-async function release({ logger }: SenderLockOptions, kept: KeptLock): Promise<void> {
+async function release({ logger }: SenderLockOptions, heldLock: RenewingLock): Promise<void> {
   try {
-    await kept.release();
+    await heldLock.release();
   } catch (error) {
     logger.warn("cannot release the lock for sending to slack; other replicas must wait until it expires", {
       error: toFailure(error).message,

@@ -3,7 +3,7 @@ import { CONFIRMED } from "../../runs/engine/guard.ts";
 import type { StepRecord } from "../../runs/engine/run.ts";
 import { noteKind } from "../../runs/engine/stored-annotations.ts";
 import { viewRun } from "../../runs/engine/view.ts";
-import { keptText, type AnyRun } from "../../runs/screen/remarks.ts";
+import { lastingText, type AnyRun } from "../../runs/screen/remarks.ts";
 import type { OpenKind } from "../ids.ts";
 import { context, say, section, type Content } from "./content.ts";
 import { bold, line } from "./mrkdwn.ts";
@@ -33,7 +33,7 @@ function endedMessage(run: AnyRun, kind: OpenKind, record: StepRecord | undefine
   const step = record?.id ?? "";
   const text = `${describeOutcome(run, record)} · ${line(record?.title ?? "an earlier step")}`;
   const failure = kind === "stuck" ? briefingOf(run, step).failure?.message : undefined;
-  const body = kind === "manual" && record !== undefined ? keptText(run, record) : (failure ?? "");
+  const body = kind === "manual" && record !== undefined ? lastingText(run, record) : (failure ?? "");
   return { text, blocks: [section(text), ...(body === "" ? [] : [context(runText(run, body, step))])] };
 }
 

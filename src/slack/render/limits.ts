@@ -60,8 +60,10 @@ export function fitHome(view: types.HomeView): types.HomeView {
 
 /** Slack refuses a view without blocks. */
 function fitBlocks(blocks: readonly types.AnyBlock[]): Block[] {
-  const kept = fitSum(keepFirst(fitEach(blocks as readonly Block[]), MAX.viewBlocks), VIEW);
-  return kept.length > 0 ? kept : [{ type: "section", text: { type: "plain_text", text: "(nothing to show)" } }];
+  const fittedBlocks = fitSum(keepFirst(fitEach(blocks as readonly Block[]), MAX.viewBlocks), VIEW);
+  return fittedBlocks.length > 0
+    ? fittedBlocks
+    : [{ type: "section", text: { type: "plain_text", text: "(nothing to show)" } }];
 }
 
 /** Drops the last blocks if there are too many, but keeps those with buttons and inputs. */
@@ -262,13 +264,13 @@ function fitSum(blocks: readonly Block[], budget: Budget): Block[] {
   while (tooMuch()) {
     const largest = fitted.toSorted((left, right) => right.bytes - left.bytes).find(({ block }) => canShrink(block));
     const block = largest === undefined ? undefined : shrunk(largest.block);
-    if (largest === undefined || block === undefined) return fitted.map((held) => held.block).filter(isKept);
+    if (largest === undefined || block === undefined) return fitted.map((held) => held.block).filter(isEssential);
     fitted[fitted.indexOf(largest)] = { block, bytes: sizeOf(block), text: textSum(block) };
   }
   return fitted.map(({ block }) => block);
 }
 
-function isKept({ type }: Block): boolean {
+function isEssential({ type }: Block): boolean {
   return type === "actions" || type === "header" || type === "input";
 }
 
@@ -289,7 +291,7 @@ const SHORT = 80;
 const LISTS = ["tasks", "elements"] as const;
 
 function canShrink(block: Block): boolean {
-  return !isKept(block) && (longest(block) > SHORT || listOf(block as unknown as Part) !== undefined);
+  return !isEssential(block) && (longest(block) > SHORT || listOf(block as unknown as Part) !== undefined);
 }
 
 function listOf(part: Part): (typeof LISTS)[number] | undefined {

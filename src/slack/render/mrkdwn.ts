@@ -88,19 +88,19 @@ const FENCE = "\n```";
 
 /** Cuts to at most `max` UTF-16 units, with an ellipsis. Never splits a character, and closes an open code block. */
 export function cut(text: string, max: number): string {
-  return cutAt(text, max, (kept) => kept);
+  return cutAt(text, max, (head) => head);
 }
 
 /** Like `cut`, and never splits a link, a mention, a time or an entity. */
 export function cutMarkup(text: string, max: number): string {
-  return cutAt(text, max, (kept) => kept.replace(/<[^<>]*$/u, "").replace(/&[a-z]{0,4}$/u, ""));
+  return cutAt(text, max, (head) => head.replace(/<[^<>]*$/u, "").replace(/&[a-z]{0,4}$/u, ""));
 }
 
 /** Like `cutMarkup`, in bytes of UTF-8. */
 export function cutBytes(text: string, max: number): string {
-  let kept = cutMarkup(text, max);
-  while (bytesOf(kept) > max) kept = cutMarkup(kept, Math.floor(kept.length * 0.8));
-  return kept;
+  let head = cutMarkup(text, max);
+  while (bytesOf(head) > max) head = cutMarkup(head, Math.floor(head.length * 0.8));
+  return head;
 }
 
 const encoder = new TextEncoder();
@@ -109,10 +109,10 @@ export function bytesOf(text: string): number {
   return encoder.encode(text).length;
 }
 
-function cutAt(text: string, max: number, tidy: (kept: string) => string): string {
+function cutAt(text: string, max: number, tidy: (head: string) => string): string {
   if (text.length <= max) return text;
   const room = text.includes("```") ? max - FENCE.length - CUT.length : max - CUT.length;
-  const kept = tidy(text.slice(0, Math.max(0, room)).replace(/[\uD800-\uDBFF]$/u, ""));
-  const open = (kept.match(/```/gu) ?? []).length % 2 === 1;
-  return `${kept}${CUT}${open ? FENCE : ""}`;
+  const head = tidy(text.slice(0, Math.max(0, room)).replace(/[\uD800-\uDBFF]$/u, ""));
+  const open = (head.match(/```/gu) ?? []).length % 2 === 1;
+  return `${head}${CUT}${open ? FENCE : ""}`;
 }

@@ -11,7 +11,7 @@ export function printedBlocks(printed: Printed | undefined): readonly Block[] {
   return [section(`${caption}\n${codeBlock(text)}`)];
 }
 
-/** Whether a message shows all that was kept. */
+/** Whether a message shows all of the stored output. */
 export function fitsMessage(printed: Printed): boolean {
   return !viewPrinted(printed, roomFor(printed)).isShortened;
 }

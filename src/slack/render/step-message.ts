@@ -2,7 +2,7 @@ import { plain } from "../../lib/plain-text.ts";
 import { redact } from "../../lib/secret.ts";
 import { stepAtPath } from "../../runbook/steps.ts";
 import { chartsOf } from "../../runs/charts.ts";
-import { NOT_KEPT, viewPrinted } from "../../runs/engine/printed.ts";
+import { TRUNCATED_NOTE, viewPrinted } from "../../runs/engine/printed.ts";
 import type { StepRecord } from "../../runs/engine/run.ts";
 import type { AnyRun } from "../../runs/screen/remarks.ts";
 import { KEYS } from "../ids.ts";
@@ -66,7 +66,9 @@ function cutOutputIn({ results }: AnyRun, text: string): string | undefined {
   const quoted = Object.values(results)
     .map(({ output, cut }) => (cut === true && typeof output === "string" ? output.trim() : ""))
     .find((output) => output !== "" && text.includes(output));
-  return quoted && `the file has the last ${quoted.split("\n").length} lines of the program's output; ${NOT_KEPT}`;
+  return (
+    quoted && `the file has the last ${quoted.split("\n").length} lines of the program's output; ${TRUNCATED_NOTE}`
+  );
 }
 
 /** Replaces the brackets and dots of the step's path. */

@@ -3,7 +3,7 @@ import { briefingOf } from "../../runs/engine/briefing.ts";
 import { showValue } from "../../runs/engine/program.ts";
 import type { GateRecord, StepRecord } from "../../runs/engine/run.ts";
 import { allVotes } from "../../runs/engine/vote-expiry.ts";
-import { keptText, type AnyRun } from "../../runs/screen/remarks.ts";
+import { lastingText, type AnyRun } from "../../runs/screen/remarks.ts";
 import { section, type Block } from "./content.ts";
 import { MAX } from "./limits.ts";
 import { bold, code, escape, line, time } from "./mrkdwn.ts";
@@ -37,7 +37,7 @@ type Entry = { readonly at: Timestamp; readonly text: string };
 
 function stepEntry(run: AnyRun, step: StepRecord): string {
   const { failure } = briefingOf(run, step.id);
-  const texts = [keptText(run, step), failure && `Failed: ${failure.message}`, step.text];
+  const texts = [lastingText(run, step), failure && `Failed: ${failure.message}`, step.text];
   const head = `${stepSign(run, step)} *${line(step.title)}*${step.attempts > 1 ? ` (attempt ${step.attempts})` : ""}`;
   return [head, ...texts.flatMap((text) => (text ? runText(run, text, step.id) : []))].join("\n");
 }

@@ -160,7 +160,7 @@ function createVerifyRequest(signingSecret: Secret, clock: Clock): VerifyRequest
 }
 
 /** A signature is valid for five minutes on either side of our clock. */
-const KEPT_MS = 10 * 60_000;
+const REPLAY_CACHE_TTL_MS = 10 * 60_000;
 const MOST_SIGNATURES = 10_000;
 
 /**
@@ -172,7 +172,7 @@ function createReplayCache(clock: Clock): (signature: string) => boolean {
   return (signature) => {
     const now = clock.now();
     for (const [old, at] of seen) {
-      if (seen.size < MOST_SIGNATURES && now - at < KEPT_MS) break;
+      if (seen.size < MOST_SIGNATURES && now - at < REPLAY_CACHE_TTL_MS) break;
       seen.delete(old);
     }
     if (seen.has(signature)) return false;

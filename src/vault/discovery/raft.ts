@@ -19,7 +19,7 @@ export type RaftQuestion = ApiPort & {
   /** Members that match one of these are not discovered a second time. */
   readonly configured: readonly ConfiguredNode[];
   /** A function, because the cluster is created after its discovery. */
-  readonly cluster: () => Pick<VaultCluster, "name" | "activeNode" | "knownIdentity" | "keptAnswers">;
+  readonly cluster: () => Pick<VaultCluster, "name" | "activeNode" | "knownIdentity" | "responseCache">;
 };
 
 const TIMEOUT_MS = 5000;
@@ -33,7 +33,7 @@ export function createRaftDiscovery(question: RaftQuestion, world: DiscoveryWorl
   // A run that removes a member goes on naming it.
   const everFound = new Map<string, DiscoveredNode>();
   const poll = async (signal: AbortSignal): Promise<readonly DiscoveredNode[]> => {
-    const shared = await question.cluster().keptAnswers?.members();
+    const shared = await question.cluster().responseCache?.members();
     isShared = shared !== undefined;
     const nodes = membersToNodes(
       shared?.servers ?? (await readMembers(question, { signal, timeoutMs: TIMEOUT_MS })),

@@ -3,7 +3,7 @@ import { toFailure } from "../../lib/failure.ts";
 import type { CallOptions, VaultTransport } from "../call.ts";
 import { readSysHealth } from "../endpoints/health.ts";
 import type { SysHealth } from "../endpoints/health.ts";
-import type { KeptAnswers } from "../kept-answers.ts";
+import type { ResponseCache } from "../response-cache.ts";
 import type { LiveNodesOptions, NodeAddress } from "../live-nodes.ts";
 import { createVaultNode } from "../node.ts";
 import type { VaultNode } from "../node.ts";
@@ -41,7 +41,7 @@ type Options = {
   readonly expectedNodes: number | undefined;
   readonly open: (node: NodeAddress) => VaultTransport;
   readonly clusterId: () => string | undefined;
-  readonly keptAnswers: KeptAnswers | undefined;
+  readonly responseCache: ResponseCache | undefined;
 };
 
 type State = {
@@ -84,7 +84,7 @@ export function createOneAddress(options: Options): Parts {
   const transport = repeatUntilLeader({ transport: open(configured), rotation });
   const leader = toLeader({ transport, rotation });
   const plain = createVaultNode(transport, configured.raftNodeId ?? configured.name);
-  const sources = { entry: plain, list: createLister(plain, options.keptAnswers) };
+  const sources = { entry: plain, list: createLister(plain, options.responseCache) };
   const forwarded = createForwardedLeader(plain);
   const readLeader: VaultNode["leader"] = async (call) => {
     const said = await (hasPeers(state) ? plain.leader(call) : forwarded(call));

@@ -4,7 +4,7 @@ import { hostAndPort } from "../../lib/raft.ts";
 import type { CallOptions } from "../call.ts";
 import { sysHaStatus } from "../endpoints/health.ts";
 import type { HaNode } from "../endpoints/health.ts";
-import type { KeptAnswers } from "../kept-answers.ts";
+import type { ResponseCache } from "../response-cache.ts";
 import type { VaultNode } from "../node.ts";
 
 /** A node as the cluster lists it. */
@@ -26,11 +26,14 @@ export type Listing = { readonly peers: readonly ListedPeer[]; readonly hasRaft:
  * cached: it is invalidated when a node or a member changes. The leader goes on listing a restarted node at its old
  * address for a while, so the list must have come twice, with every node heard.
  */
-export function createLister(entry: VaultNode, kept: KeptAnswers | undefined): (call: CallOptions) => Promise<Listing> {
+export function createLister(
+  entry: VaultNode,
+  cache: ResponseCache | undefined,
+): (call: CallOptions) => Promise<Listing> {
   let last:
     { readonly members: object | undefined; readonly listing: Listing; readonly isSettled: boolean } | undefined;
   return async (call) => {
-    const members = await kept?.members();
+    const members = await cache?.members();
     const before = members !== undefined && members === last?.members ? last : undefined;
     if (before?.isSettled === true) return before.listing;
     const listing = await listPeers(entry, call);

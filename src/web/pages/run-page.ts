@@ -14,7 +14,7 @@ import { noteKind } from "../../runs/engine/stored-annotations.ts";
 import { stepDepth, stepPosition, viewRun, type RunView } from "../../runs/engine/view.ts";
 import { allVotes } from "../../runs/engine/vote-expiry.ts";
 import type { LoadedRun } from "../../runs/runner/ports.ts";
-import { keptText, isWarning, toneOf, type AnyRun } from "../../runs/screen/remarks.ts";
+import { lastingText, isWarning, toneOf, type AnyRun } from "../../runs/screen/remarks.ts";
 import { bannersOf, screenOf, type Surroundings } from "../../runs/screen/screen.ts";
 import { runCharts } from "./measures.ts";
 import type { Offer } from "./run-forms.ts";
@@ -128,7 +128,7 @@ function stepRow(run: AnyRun, step: StepRecord, view: RunView, said: Said): Html
   const position = stepPosition(step.id);
   return html`<li class="${step.status}${current && " now"}${inBlock(step.id)}" data-mark="${TONE_MARKS[toneOf(run, step)]}">
     <div class="row"><b class="grow">${inline(step.title)}</b>${position !== undefined && html`<span class="soft">${position}</span>`}<span class="soft">${step.status}${step.attempts > 1 && `, ${step.attempts} attempts`}${took(step)}</span></div>
-    ${prose(said(keptText(run, step), step.id))}
+    ${prose(said(lastingText(run, step), step.id))}
     ${step.printed !== undefined && printedBlock(viewPrinted(step.printed))}
     ${shown !== undefined && prose(said(shown, step.id))}</li>`;
 }

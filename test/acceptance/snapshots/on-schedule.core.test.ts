@@ -107,13 +107,13 @@ describeOnBoth(["vault", "openbao"], "snapshots of a real cluster", (product) =>
     const file = join(world.path, "by-hand.snap");
 
     const result = await sealwatch(["snapshot", "save", "-c", config, "--to", "second", "--json"]);
-    const [kept] = await wholeSnapshotsIn(world.storageOf(second));
-    expect(kept?.key).toMatch(/^prod-\d{8}T\d{6}Z-manual[.]snap$/u);
+    const [stored] = await wholeSnapshotsIn(world.storageOf(second));
+    expect(stored?.key).toMatch(/^prod-\d{8}T\d{6}Z-manual[.]snap$/u);
     expect(JSON.parse(result.out)).toEqual({
       saved: true,
-      name: kept?.key,
+      name: stored?.key,
       where: second.directory,
-      ...kept?.metadata,
+      ...stored?.metadata,
     });
 
     expect(await sealwatch(["snapshot", "save", "-c", config, file])).toMatchObject({

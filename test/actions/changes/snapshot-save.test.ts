@@ -6,7 +6,7 @@ import { contextOf } from "../../contracts/action.contract.ts";
 import { bindAction } from "../bind-action.ts";
 import { createFakeCluster, type FakeCluster } from "../fake-cluster.ts";
 
-const KEPT = { name: "night.snap", bytes: 10, sha256: "a1b2", index: 41 };
+const STORED = { name: "night.snap", bytes: 10, sha256: "a1b2", index: 41 };
 const well = (): FakeCluster => createFakeCluster(["standby", "active", "standby"]);
 
 const saving = (target: Partial<SnapshotTarget> = {}) =>
@@ -17,7 +17,7 @@ const saving = (target: Partial<SnapshotTarget> = {}) =>
       snapshots: {
         describe: () => "/backups",
         find: async () => await Promise.resolve(undefined),
-        save: async () => await Promise.resolve(KEPT),
+        save: async () => await Promise.resolve(STORED),
         ...target,
       },
     },
@@ -32,7 +32,7 @@ describe("vault.snapshot-save", () => {
   });
 
   it("is refused where the name is taken, and where nothing is configured", async () => {
-    expect(await saving({ find: async () => await Promise.resolve(KEPT) }).broken(well())).toEqual(["free"]);
+    expect(await saving({ find: async () => await Promise.resolve(STORED) }).broken(well())).toEqual(["free"]);
     expect(await saving({ describe: () => undefined }).broken(well())).toEqual(["target"]);
   });
 
@@ -40,10 +40,10 @@ describe("vault.snapshot-save", () => {
     const got: string[] = [];
     const save: SnapshotTarget["save"] = async (cluster, name, content) => {
       for await (const piece of content) got.push(`${cluster} ${name} ${Buffer.from(piece).toString()}`);
-      return KEPT;
+      return STORED;
     };
     const fake = well();
-    expect(await saving({ save }).perform(fake)).toEqual({ ...KEPT, from: "vault-1" });
+    expect(await saving({ save }).perform(fake)).toEqual({ ...STORED, from: "vault-1" });
     expect(got).toEqual(["prod night.snap a snapshot"]);
     expect(fake.changes).toEqual([{ node: "vault-1", path: "sys/storage/raft/snapshot" }]);
   });
@@ -84,7 +84,7 @@ describe("vault.snapshot-save", () => {
         product: "openbao",
         destination: "far",
       });
-      return KEPT;
+      return STORED;
     };
     const context = {
       ...contextOf({ ...fake, cluster: { ...fake.cluster, activeNode: async () => active } }),
@@ -108,7 +108,7 @@ describe("vault.snapshot-save", () => {
 
   it("is proven by reading the file again", async () => {
     expect(await saving().probe(well())).toEqual({ verdict: "not-done", evidence: "there is no intact night.snap" });
-    expect(await saving({ find: async () => await Promise.resolve(KEPT) }).probe(well())).toEqual({
+    expect(await saving({ find: async () => await Promise.resolve(STORED) }).probe(well())).toEqual({
       verdict: "done",
       evidence: "night.snap was read again: 10 bytes, all checksums match, up to raft index 41, sha256:a1b2",
     });

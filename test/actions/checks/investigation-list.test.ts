@@ -45,7 +45,7 @@ describe("investigation.list", () => {
     expect(await readList(finding(undefined))).toMatchObject({ found: false, count: 0, digest: "" });
   });
 
-  it("says what to configure when no lists are kept", async () => {
+  it("says what to configure when no lists are stored", async () => {
     expect(await readList({})).toMatchObject({
       reason: "refused",
       message:

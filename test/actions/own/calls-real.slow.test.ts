@@ -181,8 +181,8 @@ describeOnBoth(["openbao", "vault", "postgresql"], "calls of one's own", (produc
     return connected;
   }
 
-  /** All that sealwatch kept or said. */
-  async function everythingKept(runId: string): Promise<string> {
+  /** Everything that sealwatch stored or printed. */
+  async function everythingRecorded(runId: string): Promise<string> {
     const exported = await call(["run", "export", runId, "--format", "json", "--config", file]);
     const stored = await Promise.all(
       ["", "-wal"].map(async (end) => await readFile(join(folder, `runs.db${end}`), "latin1")),
@@ -253,8 +253,8 @@ describeOnBoth(["openbao", "vault", "postgresql"], "calls of one's own", (produc
       { status: 200, accessor },
       { found: true, accessors: [accessor] },
     ]);
-    const kept = await everythingKept(run.id);
-    expect([secret, HOOK_KEY, String(accessor)].map((each) => kept.includes(each))).toEqual([false, false, true]);
+    const recorded = await everythingRecorded(run.id);
+    expect([secret, HOOK_KEY, String(accessor)].map((each) => recorded.includes(each))).toEqual([false, false, true]);
   });
 
   it("says that Vault has acted when the delivery fails, and lets people decide", async () => {
@@ -266,7 +266,7 @@ describeOnBoth(["openbao", "vault", "postgresql"], "calls of one's own", (produc
     const { secret_id: secret } = z
       .object({ secret_id: z.string() })
       .parse(JSON.parse(hook.received.at(-1)?.body ?? ""));
-    expect((await everythingKept(run.id)).includes(secret)).toBe(false);
+    expect((await everythingRecorded(run.id)).includes(secret)).toBe(false);
     await site.abort(run);
   });
 

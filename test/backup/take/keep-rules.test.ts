@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import fc from "fast-check";
-import { keptBy } from "../../../src/backup/take/keep-rules.ts";
+import { applyKeepRules } from "../../../src/backup/take/keep-rules.ts";
 import type { Keep } from "../../../src/config/sections/backup/take.ts";
 import { DAY, HOUR } from "./job.ts";
 
@@ -9,7 +9,7 @@ const dated = (day: number) => ({ takenAt: day * DAY });
 /** The days whose snapshots expire when that of day `fresh` is in place. */
 async function expired(days: readonly number[], fresh: number, keep: Keep, everyMs = DAY) {
   const all = [fresh, ...days.filter((day) => day < fresh)].toSorted((left, right) => right - left).map(dated);
-  const kept = await keptBy(all, { keep, everyMs, isMixed: false, isIntact: async () => true });
+  const kept = await applyKeepRules(all, { keep, everyMs, isMixed: false, isIntact: async () => true });
   return all.flatMap((each) => (kept.get(each)?.length === 0 ? each.takenAt / DAY : [])).toReversed();
 }
 
@@ -19,7 +19,7 @@ async function keptOfHourly(keep: Keep, corrupt: readonly string[] = []) {
   const nameOf = ({ takenAt }: { takenAt: number }) => new Date(takenAt).toISOString().slice(5, 13);
   let reads = 0;
   const isIntact = async (each: { takenAt: number }) => ++reads > 0 && !corrupt.includes(nameOf(each));
-  const kept = await keptBy(all, { keep, everyMs: HOUR, isMixed: false, isIntact });
+  const kept = await applyKeepRules(all, { keep, everyMs: HOUR, isMixed: false, isIntact });
   return { kept: all.filter((each) => kept.get(each)?.length !== 0).map(nameOf), reads };
 }
 

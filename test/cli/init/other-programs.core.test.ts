@@ -71,7 +71,8 @@ describeWith(["promtool", "amtool"], "what init writes for Prometheus and Alertm
       /\d\d+ rules found/u,
     );
     const text = (await world.files())["prometheus/prometheus.yml"] ?? "";
-    for (const kept of ["# mine", "zone: 010", "honor_labels: on", "first_rules.yml"]) expect(text).toContain(kept);
+    for (const preserved of ["# mine", "zone: 010", "honor_labels: on", "first_rules.yml"])
+      expect(text).toContain(preserved);
     expect(parse(text, { merge: true })).toMatchObject({
       scrape_configs: [{ job_name: "node" }, { job_name: "other" }, { job_name: "sealwatch", scrape_interval: "15s" }],
       alerting: { alertmanagers: [{ scheme: "https", path_prefix: "/am" }] },

@@ -11,7 +11,7 @@ import { chainHash } from "../../../src/runs/store/chain.ts";
 import { actor, attemptId, play, start, T0, toAttempted, toGate, yes } from "../../runs/engine/run-specification.ts";
 import { call } from "../captured-io.ts";
 import { startClusterFiles, type ClusterFiles } from "../cluster-files.ts";
-import { keepRuns } from "../kept-runs.ts";
+import { keepRuns } from "../stored-runs.ts";
 
 const bob = actor("bob");
 /** A whole night: manual work, a gate that two agreed to, a call, evidence, a note, the end. */

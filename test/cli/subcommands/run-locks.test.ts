@@ -4,7 +4,7 @@ import { main } from "../../../src/cli/main.ts";
 import { toGate, toManual } from "../../runs/engine/run-specification.ts";
 import { call, captureIo } from "../captured-io.ts";
 import { startClusterFiles, type ClusterFiles } from "../cluster-files.ts";
-import { keepRuns } from "../kept-runs.ts";
+import { keepRuns } from "../stored-runs.ts";
 
 const admin = { access: { people: [{ name: "alice", role: "admin", cli: terminalUser() }] } };
 const HOUR = 3_600_000;

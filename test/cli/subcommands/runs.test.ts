@@ -4,7 +4,7 @@ import type { RunCommand } from "../../../src/runs/engine/commands.ts";
 import { actor, play, T0, toGate, toManual } from "../../runs/engine/run-specification.ts";
 import { call } from "../captured-io.ts";
 import { startClusterFiles } from "../cluster-files.ts";
-import { keepRuns } from "../kept-runs.ts";
+import { keepRuns } from "../stored-runs.ts";
 
 const aborted: RunCommand = { type: "abort", at: T0 + 9, by: actor("bob"), reason: "enough" };
 

@@ -133,7 +133,7 @@ describe("a named token", () => {
     expect(names(await watch(responses, { tokens }).after())).toEqual(expected);
   });
 
-  it("is looked up when clients are refused, and pages if it is gone; its accessor is not kept", async () => {
+  it("is looked up when clients are refused, and pages if it is gone; its accessor is not stored", async () => {
     const vault = watch(life(20 * DAY), { tokens });
     await vault.after(60_000);
     vault.answers = { [LOOKUP]: failure("not-found") };

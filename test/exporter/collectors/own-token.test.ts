@@ -33,9 +33,9 @@ sealwatch_token_orphan{vault_cluster="prod"} 1`,
   });
 
   it("keeps neither the token nor its accessor nor its policies", () => {
-    const kept = JSON.stringify(tokenLookupSelf.response.parse(recorded("openbao-lookup-self")));
+    const parsed = JSON.stringify(tokenLookupSelf.response.parse(recorded("openbao-lookup-self")));
 
-    expect(kept).toBe(
+    expect(parsed).toBe(
       `{"expiresAtSeconds":1795341777.225,"ttlSeconds":7199,"creationTtlSeconds":7200,"renewable":true,"orphan":false}`,
     );
   });

@@ -81,10 +81,10 @@ describeOnBoth(["vault", "openbao", "openssl"], "disk-full on a real cluster", (
         await disk.fill(second);
         await waitFor("500", async () => (await readToken(cluster, leader)) === 500 || undefined);
         const shell = await openShell(world);
-        const kept = join(directory, "kept");
-        await mkdir(kept);
+        const rescued = join(directory, "kept");
+        await mkdir(rescued);
         const filled = (command: string, file: string): string =>
-          command.replaceAll("AUDIT_FILE", file).replace("SERVER_PID", `${leader.pid}`).replace("OTHER_DISK", kept);
+          command.replaceAll("AUDIT_FILE", file).replace("SERVER_PID", `${leader.pid}`).replace("OTHER_DISK", rescued);
         const { size } = await stat(first);
         let [listDeleted, descriptor] = ["", ""];
 
@@ -118,8 +118,8 @@ describeOnBoth(["vault", "openbao", "openssl"], "disk-full on a real cluster", (
         expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
         expect(textOf(carried.ended, "disks")).toContain(`${leader.name}: unknown`);
         expect(textOf(carried.ended, "done")).toContain("reported free space");
-        expect((await stat(join(kept, descriptor))).size).toBeGreaterThanOrEqual(size);
-        expect(await readdir(kept)).toHaveLength(2);
+        expect((await stat(join(rescued, descriptor))).size).toBeGreaterThanOrEqual(size);
+        expect(await readdir(rescued)).toHaveLength(2);
         expect(await readToken(cluster, leader)).toBe(200);
         await expectWell(cluster, leader, disk);
         await endDrill(world, carried, {

@@ -4,7 +4,7 @@ import { ACTOR, aList } from "../../audit-log/a-list.ts";
 import type { DrillOptions, DrillWorld } from "./drill-world.ts";
 import type { Intruder } from "./intruder.ts";
 
-/** The drill's configuration says where lists of tokens are kept. */
+/** The drill's configuration says where lists of tokens are stored. */
 export const LISTS: DrillOptions = {
   config: ({ directory }) => ({ investigations: { directory: join(directory, "lists") } }),
 };

@@ -4,7 +4,7 @@ import { silentLogger } from "../../../src/lib/logger.ts";
 import { readImpact } from "../../../src/runs/export/impact.ts";
 import { call } from "../../cli/captured-io.ts";
 import { startClusterFiles } from "../../cli/cluster-files.ts";
-import { keepRuns } from "../../cli/kept-runs.ts";
+import { keepRuns } from "../../cli/stored-runs.ts";
 import { startPrometheus } from "../../support/prometheus.ts";
 import { describeWith } from "../../support/real.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";

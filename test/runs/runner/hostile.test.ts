@@ -29,7 +29,7 @@ const SECOND = 1000;
 const erin = { ...bob, id: "erin", name: "erin", role: "admin" as const };
 
 describe("a cluster's lock", () => {
-  it("that is gone where it is kept lets no call leave, whatever the run believes of it", async () => {
+  it("that is gone from the store blocks every call, whatever the run's state says", async () => {
     const world = createWorld();
     const first = await world.begun();
     const runId = await started(first);

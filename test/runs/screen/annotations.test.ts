@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import { noteKind, taskAnnotations } from "../../../src/runs/engine/stored-annotations.ts";
-import { isWarning, keptText } from "../../../src/runs/screen/remarks.ts";
+import { isWarning, lastingText } from "../../../src/runs/screen/remarks.ts";
 import { screenOf } from "../../../src/runs/screen/screen.ts";
 import { loaded } from "../../slack/render/render.ts";
 import { bookOf, innerOf, known, playBook } from "../engine/nested-specification.ts";
@@ -77,7 +77,7 @@ describe.each(["Plain words.", ALARMING, "Do not start the runbook lost-peer."])
       expect(play.open().phase).toMatchObject({ text: `${say} Hands off vault-2.` });
       play.send({ type: "confirm-manual", step: "work", ...alice });
       const { run } = loaded(play.events());
-      expect(run.steps.map((step) => keptText(run, step))).toEqual(["Hands off vault-2."]);
+      expect(run.steps.map((step) => lastingText(run, step))).toEqual(["Hands off vault-2."]);
     });
 
     it.each([{}, { textFirst: true }, { secrets: true }])("presents a task as declared: %j", (declared) => {

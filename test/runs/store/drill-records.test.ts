@@ -5,7 +5,7 @@ import { createMemoryStore } from "../../../src/runs/store/sqlite/open.ts";
 const DRILL = { startedAt: 1000, durationMs: 9000, passed: true, snapshot: "a.snap", summary: "It was restored." };
 
 describe("the records of restore drills", () => {
-  it("are kept for each destination of each cluster", async () => {
+  it("are stored for each destination of each cluster", async () => {
     const records = createDrillRecords(createMemoryStore().records);
 
     await records.put("prod", "nightly", DRILL);

@@ -69,18 +69,18 @@ export function inboxContract(open: () => Store | Promise<Store>): void {
   });
 }
 
-/** What is kept of an inbox: no more than it grew by within an hour, given time. */
+/** An inbox eventually retains no more than it grew by within an hour. */
 export function inboxSweepContract(open: () => Promise<CountableInbox>): void {
   it("forgets on the way what is older than an hour, a hundred at a time", async () => {
     const { store, count } = await open();
     for (let click = 0; click < 250; click += 1) await store.inbox.first(`old-${click}`, NOW);
     expect(await count()).toBe(250);
-    const kept: number[] = [];
+    const sizes: number[] = [];
     for (let click = 0; click < 4; click += 1) {
       await store.inbox.first(`new-${click}`, NOW + HOUR_MS);
-      kept.push(await count());
+      sizes.push(await count());
     }
-    expect(kept).toEqual([151, 52, 3, 4]);
+    expect(sizes).toEqual([151, 52, 3, 4]);
     await store.close();
   });
 }

@@ -51,7 +51,7 @@ export function racesContract({ make, open, elapse }: SharedStore): void {
     }
   });
 
-  it("has in the outbox the last event that it kept, and never an older or a later one, of a process that is killed in the middle of appends", async () => {
+  it("has in the outbox the last event that it stored, and never an older or a later one, of a process that is killed in the middle of appends", async () => {
     const location = await make();
     const revisions: number[] = [];
     for (const acknowledged of [1, 3, 9]) {

@@ -157,24 +157,24 @@ describe("clusters with channels of their own", () => {
 });
 
 describe("homes", () => {
-  it("are kept once for each change, and looked at again when their keeper says so", async () => {
-    const kept: number[] = [];
+  it("are updated once for each change, and checked again when the updater says so", async () => {
+    const updates: number[] = [];
     await using world = await openPress({
       publisher: {
         keepHome: async ({ revision }) => {
-          kept.push(revision);
-          return kept.length === 1 ? 10_000 : undefined;
+          updates.push(revision);
+          return updates.length === 1 ? 10_000 : undefined;
         },
       },
     });
     world.publisher.note("home:U0ALICE");
     await world.idle();
-    expect(kept).toHaveLength(1);
+    expect(updates).toHaveLength(1);
     await world.time.pass(11_000);
     await world.idle();
-    expect(kept).toHaveLength(2);
+    expect(updates).toHaveLength(2);
     await world.time.pass(60_000);
-    expect(kept).toHaveLength(2);
+    expect(updates).toHaveLength(2);
     expect((await world.publisher.status()).depth).toBe(0);
   });
 });

@@ -61,8 +61,8 @@ export async function createLocalServer(machine: Machine, { user, clock, logger 
     connect: (tokens, namespace) =>
       tokens === undefined ? tokenFree : createVaultTransport({ node, tokens, namespace, dispatcher }),
     restore: async (rootToken, signal) => {
-      const kept = createReadStream(join(path, "snapshot"));
-      await uploadSnapshot(dispatcher, { snapshot: kept, rootToken, signal }, LOCAL_NAMES);
+      const snapshotStream = createReadStream(join(path, "snapshot"));
+      await uploadSnapshot(dispatcher, { snapshot: snapshotStream, rootToken, signal }, LOCAL_NAMES);
       await snapshot.truncate();
     },
     howToUnseal: `on ${hostname()}, as ${user}, run: ${unsealCommand(machine, socket)}`,

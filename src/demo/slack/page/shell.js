@@ -55,6 +55,6 @@ export function createShell({ render, toast, openThread }) {
 
 /** Keeps where the reader is in the address, so that a reload or a link leads there. */
 export function remember() {
-  const kept = ["as", "channel", "thread"].filter((key) => here[key] !== undefined).map((key) => [key, here[key]]);
-  history.replaceState(undefined, "", `?${new URLSearchParams(kept)}`);
+  const entries = ["as", "channel", "thread"].filter((key) => here[key] !== undefined).map((key) => [key, here[key]]);
+  history.replaceState(undefined, "", `?${new URLSearchParams(entries)}`);
 }

@@ -96,9 +96,9 @@ async function stateValues(
   for (const input of inputs) {
     const { element, blockId } = input;
     const given = values[blockId];
-    const kept = isPart(all[blockId]) && given === undefined ? all[blockId] : {};
+    const previous = isPart(all[blockId]) && given === undefined ? all[blockId] : {};
     const options = await optionsFor(context, user, { held, input, given });
-    all[blockId] = { [String(element["action_id"])]: stateOf(element, options, given), ...kept };
+    all[blockId] = { [String(element["action_id"])]: stateOf(element, options, given), ...previous };
   }
   return all;
 }

@@ -5,7 +5,7 @@ import { openSqliteStore } from "../../src/runs/store/sqlite/open.ts";
 import { play, runbook, start, T0 } from "../runs/engine/run-specification.ts";
 import type { ClusterFiles } from "./cluster-files.ts";
 
-/** How runs are kept. */
+/** How runs are stored. */
 export type Keeping = {
   /** The run that has cluster prod to itself. */
   readonly locked?: { readonly runId: string; readonly since: number };

@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { systemClock, systemTimers } from "../../src/app/system.ts";
 import { probeNode } from "../../src/diagnosis/probe-nodes.ts";
 import { startSimulatedCluster } from "../../src/sandbox/vault/simulated-cluster.ts";
-import { keepConnections } from "../../src/vault/kept-connections.ts";
+import { keepConnections } from "../../src/vault/keep-alive.ts";
 import { createVaultNode } from "../../src/vault/node.ts";
 import { createVaultTransport } from "../../src/vault/transport.ts";
 import { startRelay } from "../support/relay.ts";
@@ -25,7 +25,7 @@ async function start({ isImpatient = false } = {}) {
   return { relay, transport, time, poll, [Symbol.asyncDispose]: async () => await held.disposeAsync() };
 }
 
-describe("kept connections", () => {
+describe("keep-alive connections", () => {
   it("leave a poll only the new connection of its probe, until they are ten minutes old", async () => {
     await using world = await start();
     await world.poll();

@@ -31,7 +31,7 @@ export type CacheRequester = { readonly reader: Reader; readonly at: Timestamp; 
 export type CachedResponse<T> = { readonly value: T; readonly by: CacheRequester; readonly tookMs: number };
 
 /** The responses of one cluster that all readers in a process share, because Vault audits each request. */
-export type KeptAnswers = {
+export type ResponseCache = {
   readonly isOn: () => boolean;
   /** Takes a fingerprint of each node's token-free status, by node name. Any change invalidates the whole cache. */
   readonly follow: (signals: ReadonlyMap<string, string>, now: Timestamp) => void;
@@ -44,7 +44,7 @@ export type KeptAnswers = {
   readonly members: () => Promise<RaftConfiguration | undefined>;
 };
 
-type Kept = Pick<Question<unknown>, "cue" | "path"> & {
+type CacheEntry = Pick<Question<unknown>, "cue" | "path"> & {
   readonly response: Promise<CachedResponse<unknown>>;
   readonly at: Timestamp;
   readonly scrapedAt: Timestamp | undefined;
@@ -60,8 +60,8 @@ const JITTER = 0.1;
 /** Querying again at once would only add the same refusal to the audit log. */
 const LASTING: ReadonlySet<FailureReason> = new Set(["denied", "not-found", "refused", "standby"]);
 
-export function createKeptAnswers(intervalMs: () => number): KeptAnswers {
-  const entries = new Map<string, Kept>();
+export function createResponseCache(intervalMs: () => number): ResponseCache {
+  const entries = new Map<string, CacheEntry>();
   const lastSignals = new Map<string, string>();
 
   const renew = async <T>(
@@ -71,29 +71,29 @@ export function createKeptAnswers(intervalMs: () => number): KeptAnswers {
     const begunAt = by.clock.now();
     const response = read().then((value) => ({ value, by, tookMs: by.clock.now() - begunAt }));
     const scrapedAt = by.reader === "scrape" ? by.at : entries.get(key)?.scrapedAt;
-    const kept: Kept = { response, at: by.at, scrapedAt, intervals, cue, path, checkedBy: by };
-    entries.set(key, kept);
+    const entry: CacheEntry = { response, at: by.at, scrapedAt, intervals, cue, path, checkedBy: by };
+    entries.set(key, entry);
     return await response.catch((error: unknown) => {
       const { reason } = toFailure(error);
-      if (reason !== "not-found") kept.intervals = 1;
-      else if (intervalsIfAbsent !== undefined) [kept.intervals, kept.isAbsent] = [intervalsIfAbsent, true];
-      if (!LASTING.has(reason) && entries.get(key) === kept) entries.delete(key);
+      if (reason !== "not-found") entry.intervals = 1;
+      else if (intervalsIfAbsent !== undefined) [entry.intervals, entry.isAbsent] = [intervalsIfAbsent, true];
+      if (!LASTING.has(reason) && entries.get(key) === entry) entries.delete(key);
       throw error;
     });
   };
   const get = async <T>(question: Question<T>, requester: CacheRequester): Promise<CachedResponse<T>> => {
     const { key, cue, call, what } = question;
-    const kept = entries.get(key);
-    if (kept === undefined || isDue(kept, requester, intervalMs())) return await renew(question, requester);
-    if (cue !== undefined && kept.isAbsent !== true) {
-      const intervals = await withinCall(intervalsByCue(kept, cue), call, what).catch(() => undefined);
-      if (entries.get(key) !== kept) return await get(question, requester);
-      if (intervals !== undefined && isDue({ ...kept, intervals }, requester, intervalMs()))
+    const entry = entries.get(key);
+    if (entry === undefined || isDue(entry, requester, intervalMs())) return await renew(question, requester);
+    if (cue !== undefined && entry.isAbsent !== true) {
+      const intervals = await withinCall(intervalsByCue(entry, cue), call, what).catch(() => undefined);
+      if (entries.get(key) !== entry) return await get(question, requester);
+      if (intervals !== undefined && isDue({ ...entry, intervals }, requester, intervalMs()))
         return await renew(question, requester);
-      if (intervals !== undefined) kept.checkedBy = requester;
+      if (intervals !== undefined) entry.checkedBy = requester;
     }
     try {
-      return (await withinCall(kept.response, call, `cannot read ${what}`)) as CachedResponse<T>;
+      return (await withinCall(entry.response, call, `cannot read ${what}`)) as CachedResponse<T>;
     } catch (error) {
       // The reader that started the request has aborted it.
       if (toFailure(error).reason === "aborted" && call.signal?.aborted !== true) return await get(question, requester);
@@ -113,14 +113,18 @@ export function createKeptAnswers(intervalMs: () => number): KeptAnswers {
   };
 }
 
-async function currentOf<T>({ path }: Endpoint<T>, all: Iterable<Kept>, intervalMs: number): Promise<T | undefined> {
+async function currentOf<T>(
+  { path }: Endpoint<T>,
+  all: Iterable<CacheEntry>,
+  intervalMs: number,
+): Promise<T | undefined> {
   const isCurrent = ({ at, clock }: CacheRequester): boolean =>
     cacheAge(at, clock.now()) < (1 + 2 * JITTER) * intervalMs;
-  const kept = [...all].find((each) => each.path === path && isCurrent(each.checkedBy));
-  return (await kept?.response.catch(() => undefined))?.value as T | undefined;
+  const entry = [...all].find((each) => each.path === path && isCurrent(each.checkedBy));
+  return (await entry?.response.catch(() => undefined))?.value as T | undefined;
 }
 
-function isDue({ at, scrapedAt, intervals }: Kept, requester: CacheRequester, intervalMs: number): boolean {
+function isDue({ at, scrapedAt, intervals }: CacheEntry, requester: CacheRequester, intervalMs: number): boolean {
   if (requester.reader === "fresh" || intervals === 0) return true;
   const isScrape = requester.reader === "scrape";
   const since = isScrape && intervals === 1 ? scrapedAt : at;
@@ -129,8 +133,8 @@ function isDue({ at, scrapedAt, intervals }: Kept, requester: CacheRequester, in
 }
 
 /** Throws if the cue has timed out. No time is left for another read then, so the answer keeps its pace. */
-async function intervalsByCue(kept: Kept, cue: Promise<string | undefined>): Promise<number> {
-  const [before, now] = await Promise.all([kept.cue?.catch(() => undefined), cue]);
+async function intervalsByCue(entry: CacheEntry, cue: Promise<string | undefined>): Promise<number> {
+  const [before, now] = await Promise.all([entry.cue?.catch(() => undefined), cue]);
   if (before === undefined || now === undefined) return 1;
-  return before === now ? kept.intervals : 0;
+  return before === now ? entry.intervals : 0;
 }

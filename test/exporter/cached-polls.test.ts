@@ -4,7 +4,7 @@ import { createDiagnosis, createDiagnosisMemory, DIAGNOSIS_NATIVE } from "../../
 import { createReads } from "../../src/exporter/cluster-reads.ts";
 import { FailureError } from "../../src/lib/failure.ts";
 import { sysMetrics } from "../../src/vault/endpoints/server.ts";
-import { createKeptAnswers, type Reader } from "../../src/vault/kept-answers.ts";
+import { createResponseCache, type Reader } from "../../src/vault/response-cache.ts";
 import type { VaultNode } from "../../src/vault/node.ts";
 import { fakeCluster } from "./cluster-fixture.ts";
 
@@ -12,7 +12,7 @@ import { fakeCluster } from "./cluster-fixture.ts";
 function createPoller(methods: Partial<VaultNode>, time = { now: 0 }) {
   const fake = fakeCluster({ nodes: [{ name: "vault-0", state: "active" }] });
   const activeNode = async () => ({ ...(await fake.activeNode(limits)), ...methods });
-  const cluster = { ...fake, activeNode, keptAnswers: createKeptAnswers(() => 15_000) };
+  const cluster = { ...fake, activeNode, responseCache: createResponseCache(() => 15_000) };
   const limits = { clock: { now: () => time.now }, signal: new AbortController().signal, timeoutMs: 9000 };
   return (reader: Reader) => createReads(cluster, { ...limits, reader, native: DIAGNOSIS_NATIVE });
 }
@@ -66,7 +66,7 @@ describe("a poll with cached responses", () => {
   });
 
   it("reads for itself when the reader that it waits for leaves", async () => {
-    const { get } = createKeptAnswers(() => 15_000);
+    const { get } = createResponseCache(() => 15_000);
     const send = async (read: () => Promise<string>) =>
       await get(
         { key: "a", what: "a", intervals: 1, call: {}, read },
