@@ -3,14 +3,14 @@ import { followOnsets, needsFreshPoll, urgentProblems, WATCH_EVERY_MS, type Onse
 import { cacheAge, type Clock, type Timers, type Timestamp } from "../lib/clock.ts";
 import { toFailure } from "../lib/failure.ts";
 import type { Logger } from "../lib/logger.ts";
-import { createPaced, type Paced } from "../lib/pace.ts";
+import { createPeriodicTask, type PeriodicTask } from "../lib/periodic-task.ts";
 import { holdLock, type RenewingLock, type TimedLock } from "../lib/timed-lock.ts";
 import type { AlertFact, AlertGroup, AlertStore } from "../runs/runner/ports.ts";
 import type { AlertmanagerClient } from "./alertmanager.ts";
 import { isOwnGroup, raiseAlerts } from "./own-alerts.ts";
 import { coversOwn } from "./silence.ts";
 
-/** The pace when no card depends on it. */
+/** The poll interval when no card depends on the result. */
 const QUIET_EVERY_MS = 15_000;
 /** Longer than Prometheus' default scrape interval. */
 const UNSCRAPED_MS = 70_000;
@@ -46,15 +46,15 @@ export class Watch {
   readonly #startedAt: Timestamp;
   readonly #last = new Map<string, { readonly at: Timestamp; readonly onsets: Onsets }>();
   readonly #failures = new Map<string, string>();
-  readonly #paced = new Map<string, Paced>();
-  readonly #following: Paced;
+  readonly #tasks = new Map<string, PeriodicTask>();
+  readonly #following: PeriodicTask;
   #lock: RenewingLock | undefined;
   #locking: Promise<RenewingLock | undefined> | undefined;
 
   constructor(options: WatchOptions) {
     this.#options = options;
     this.#startedAt = options.clock.now();
-    this.#following = createPaced(async () => await this.#followClusters(), options.timers, WATCH_EVERY_MS);
+    this.#following = createPeriodicTask(async () => await this.#followClusters(), options.timers, WATCH_EVERY_MS);
   }
 
   /** Each cluster keeps its own beat, so one that hangs delays no other's card. */
@@ -65,7 +65,7 @@ export class Watch {
   /** Lets another replica take over at once. */
   async stop(): Promise<void> {
     await this.#following.stop();
-    await Promise.all([...this.#paced.values()].map(async (paced) => await paced.stop()));
+    await Promise.all([...this.#tasks.values()].map(async (task) => await task.stop()));
     await this.#lock?.release();
   }
 
@@ -83,14 +83,14 @@ export class Watch {
     const { clusters, timers } = this.#options;
     const names = new Set(clusters().map(({ name }) => name));
     for (const name of names) {
-      const paced = this.#paced.get(name) ?? createPaced(async (signal) => await this.turn(name, signal), timers);
-      this.#paced.set(name, paced);
-      paced.start();
+      const task = this.#tasks.get(name) ?? createPeriodicTask(async (signal) => await this.turn(name, signal), timers);
+      this.#tasks.set(name, task);
+      task.start();
     }
-    for (const [name, paced] of this.#paced) {
+    for (const [name, task] of this.#tasks) {
       if (names.has(name)) continue;
-      await paced.stop();
-      for (const known of [this.#paced, this.#last, this.#failures]) known.delete(name);
+      await task.stop();
+      for (const known of [this.#tasks, this.#last, this.#failures]) known.delete(name);
     }
     return WATCH_EVERY_MS;
   }

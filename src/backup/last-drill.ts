@@ -1,5 +1,5 @@
 import type { Timers } from "../lib/clock.ts";
-import { createPaced } from "../lib/pace.ts";
+import { createPeriodicTask } from "../lib/periodic-task.ts";
 import type { DrillRecord } from "./drill/record.ts";
 
 /** Undefined if the store cannot be read. */
@@ -22,7 +22,7 @@ const RETRY_MS = 2000;
 /** Nothing is logged: the store reports its own failures. */
 export function createDrillWatch(read: () => Promise<DrillRecord | undefined>, timers: Timers): DrillWatch {
   let last: LastDrill;
-  const { start, stop } = createPaced(async () => {
+  const { start, stop } = createPeriodicTask(async () => {
     const cancel = timers.after(REFRESH_MS, () => (last = undefined));
     last = await read().then(
       (record) => record ?? "never",

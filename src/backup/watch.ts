@@ -3,7 +3,7 @@ import { withDeadline } from "../lib/deadline.ts";
 import { formatDuration } from "../lib/duration.ts";
 import { FailureError, toFailure, type Failure } from "../lib/failure.ts";
 import { silentLogger, type Logger } from "../lib/logger.ts";
-import { createPaced } from "../lib/pace.ts";
+import { createPeriodicTask } from "../lib/periodic-task.ts";
 import type { DrillWatch } from "./last-drill.ts";
 import type { BackupDestination, BackupListing } from "./listing.ts";
 import type { VerifiedListing } from "./verified-listing.ts";
@@ -88,7 +88,7 @@ export function createBackupWatch(options: WatchOptions): BackupWatch {
     logChange(options, before, state);
     return state.failure === undefined ? refreshMs : Math.min(refreshMs, RETRY_MS);
   };
-  const listings = createPaced(poll, timers);
+  const listings = createPeriodicTask(poll, timers);
   const stop = async (): Promise<void> => {
     verifier?.stop();
     drills?.stop();
@@ -102,7 +102,7 @@ export function createBackupWatch(options: WatchOptions): BackupWatch {
     verifier === undefined || state.listing === undefined
       ? state
       : { ...state, listing: verifier.evaluate(state.listing) };
-  return { ...shown, destination: destination.name, state: verifiedState, start, listNow: listings.hurry, stop };
+  return { ...shown, destination: destination.name, state: verifiedState, start, listNow: listings.trigger, stop };
 }
 
 /** Logs when a failure begins, changes or ends, not at every listing. */

@@ -19,7 +19,7 @@ import type { VaultNode } from "../vault/node.ts";
 import type { CollectContext } from "./collector.ts";
 import { readCue, signalsOf } from "./cues.ts";
 import { nativeSamples, samplesWithin } from "./native/samples.ts";
-import { paceNode, readName, type Pacing } from "./paced-node.ts";
+import { createCachedNode, readName, type Pacing } from "./cached-node.ts";
 
 /** The reads of one cluster that collectors share. Each is made once per scrape, on first use. */
 export type ClusterReads = Omit<CollectContext, "note">;
@@ -50,19 +50,19 @@ export function createReads(cluster: VaultCluster, wanted: ReadOptions): Cluster
     hasOtherStorage: () => hasOtherStorage,
     got: new Map(),
   };
-  const paced = (probe: NodeProbe): NodeProbe => ({
+  const withCache = (probe: NodeProbe): NodeProbe => ({
     ...probe,
-    node: cache ? paceNode(probe.node, pacing) : probe.node,
+    node: cache ? createCachedNode(probe.node, pacing) : probe.node,
   });
   const everyProbe = once(async () => {
     const all = await probeNodes(options);
     hasOtherStorage = all.some(({ seal }) => !["raft", "", undefined].includes(seal?.storageType));
     cache?.follow(signalsOf(cluster, all), clock.now());
-    return all.map(paced);
+    return all.map(withCache);
   });
   const probes = once(async () => maskForeignNodes(cluster, await everyProbe()));
   const found = once(async () => await activeNode({ ...options, probes }));
-  const active = once(async () => paceNode(await found(), pacing));
+  const active = once(async () => createCachedNode(await found(), pacing));
   const reads: ClusterReads = {
     ...limits,
     cluster,
@@ -70,7 +70,7 @@ export function createReads(cluster: VaultCluster, wanted: ReadOptions): Cluster
     everyProbe,
     probes,
     active,
-    balancerProbes: once(async () => (await probeBalancers(options)).map(paced)),
+    balancerProbes: once(async () => (await probeBalancers(options)).map(withCache)),
     native: once(async () => await (samplesOf?.(cluster.name) ?? nativeSamples(await active(), names, limits))),
     slowNative: async (call) => await samplesWithin(await found(), names, call),
     nativeReusedFrom: async () => {

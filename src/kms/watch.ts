@@ -1,7 +1,7 @@
 import type { Timers } from "../lib/clock.ts";
 import type { Failure } from "../lib/failure.ts";
 import type { LogFacts, Logger } from "../lib/logger.ts";
-import { createPaced } from "../lib/pace.ts";
+import { createPeriodicTask } from "../lib/periodic-task.ts";
 import type { Key, Provider } from "./key.ts";
 import { failuresOf, readKey, type KeyReading } from "./read.ts";
 import { reportOn, type KeyReport } from "./report.ts";
@@ -39,7 +39,7 @@ export function createKeyWatch({ cluster, key, refreshMs, timers, logger }: Watc
   const facts = { vault_cluster: cluster, key: key.name, provider: key.provider };
   let reading: KeyReading = {};
 
-  const reads = createPaced(async (signal) => {
+  const reads = createPeriodicTask(async (signal) => {
     const next = await readKey(key, { timers, signal, timeoutMs: TIMEOUT_MS });
     if (signal.aborted) return refreshMs;
     logFailure(reading, next, logger, facts);

@@ -19,7 +19,7 @@ export type Cue = "members" | "license" | { readonly metric: string; readonly by
  * invalidation key changes. A read without an interval is made at every poll. Of two endpoints with the same request,
  * only one may have an interval.
  */
-export type Pace = {
+export type ReadInterval = {
   readonly intervals: number;
   readonly cue?: Cue;
   /** For a `not-found` from a cluster whose storage is not raft. No cue changes that. */
@@ -27,12 +27,12 @@ export type Pace = {
 };
 
 /** By default 15 seconds, 5 minutes and 10 minutes. */
-export const PACE = { state: { intervals: 1 }, setting: { intervals: 20 }, rare: { intervals: 40 } } as const;
+export const READ_INTERVALS = { state: { intervals: 1 }, setting: { intervals: 20 }, rare: { intervals: 40 } } as const;
 
 /** A read, for `node.read`. It must never change anything: no guard runs before it is sent. */
 export type Endpoint<T> = Pick<VaultRequest, "path" | "query" | "accept" | "maxBytes" | "namespace"> & {
   readonly token: "none" | "read";
-  readonly pace?: Pace;
+  readonly interval?: ReadInterval;
   /** Makes the read a POST with this body. Only for paths that change nothing, such as `sys/capabilities-self`. */
   readonly question?: Json;
   /** Lists only the fields that sealwatch needs, so that it fits all versions of both products. */
@@ -41,7 +41,7 @@ export type Endpoint<T> = Pick<VaultRequest, "path" | "query" | "accept" | "maxB
 
 /** A read whose response may be too large to hold in memory, for `node.stream`. */
 export type StreamedEndpoint = Pick<VaultRequest, "path" | "query" | "maxBytes"> &
-  Pick<Endpoint<unknown>, "token" | "pace">;
+  Pick<Endpoint<unknown>, "token" | "interval">;
 
 /**
  * A call that changes the cluster, for `node.change`. That method sends it with the token for actions, and in a run it

@@ -45,7 +45,7 @@ export type VaultNode = {
 export function createVaultNode(transport: VaultTransport, raftNodeId: string, pod?: string): VaultNode {
   const seen: SeenServing = { since: undefined };
 
-  const read: VaultNode["read"] = async ({ response: answer, question, pace: _pace, ...request }, options) => {
+  const read: VaultNode["read"] = async ({ response: answer, question, interval: _interval, ...request }, options) => {
     const verb =
       question === undefined
         ? ({ method: "GET" } as const)
@@ -69,7 +69,8 @@ export function createVaultNode(transport: VaultTransport, raftNodeId: string, p
     address: transport.address,
     ...(pod === undefined ? {} : { pod }),
     read,
-    stream: async ({ pace: _pace, ...endpoint }, options) => await transport.stream({ ...options, ...endpoint }),
+    stream: async ({ interval: _interval, ...endpoint }, options) =>
+      await transport.stream({ ...options, ...endpoint }),
     health: async (options) => await readSysHealth(transport, options),
     leader: async (options) => await readSysLeader(transport, options, seen),
     sealStatus: async (options) => await read(sysSealStatus, options),

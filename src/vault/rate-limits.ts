@@ -26,7 +26,7 @@ type ThrottledRequest = Pick<VaultRequest, "path" | "query" | "signal" | "token"
 };
 
 /** How fast one mount of one node is read since a rate limit refused us there. */
-type Pace = {
+type Throttle = {
   readonly refusedAt: Timestamp;
   readonly pausedUntil: Timestamp;
   readonly pauseMs: number;
@@ -47,44 +47,45 @@ export function respectRateLimits(
   transport: VaultTransport,
   time: { readonly clock: Clock; readonly timers: Timers },
 ): VaultTransport {
-  const paces = new Map<string, Pace>();
+  const throttles = new Map<string, Throttle>();
   const { clock } = time;
 
   const turn = async (request: ThrottledRequest): Promise<void> => {
     const mount = mountOf(request.path);
-    const pace = paces.get(mount);
-    if (pace === undefined) return;
+    const throttle = throttles.get(mount);
+    if (throttle === undefined) return;
     const now = clock.now();
-    if (now - pace.refusedAt >= CALM_MS) return void paces.delete(mount);
-    if (now < pace.pausedUntil) throw throttledFailure(transport, request, pace.pausedUntil - now);
-    const waitMs = takeTurn(pace, request, now);
-    if (waitMs === undefined) throw throttledFailure(transport, request, pace.nextAt - now);
+    if (now - throttle.refusedAt >= CALM_MS) return void throttles.delete(mount);
+    if (now < throttle.pausedUntil) throw throttledFailure(transport, request, throttle.pausedUntil - now);
+    const waitMs = takeTurn(throttle, request, now);
+    if (waitMs === undefined) throw throttledFailure(transport, request, throttle.nextAt - now);
     if (waitMs > 0) await wait(waitMs, time.timers, request.signal);
-    const { pausedUntil = 0 } = paces.get(mount) ?? {};
+    const { pausedUntil = 0 } = throttles.get(mount) ?? {};
     if (clock.now() < pausedUntil) throw throttledFailure(transport, request, pausedUntil - clock.now());
   };
-  const paced = async <T>(request: ThrottledRequest, send: () => Promise<T>): Promise<T> => {
+  const throttled = async <T>(request: ThrottledRequest, send: () => Promise<T>): Promise<T> => {
     const isRead = (request.method === "GET" || request.isQuery === true) && request.token !== "operate";
     if (!isRead || EXEMPT.includes(request.path)) return await send();
     await turn(request);
     const mount = mountOf(request.path);
-    const before = paces.get(mount);
+    const before = throttles.get(mount);
     try {
       const response = await send();
       if (before !== undefined) before.respondedAt ??= clock.now();
       return response;
     } catch (error) {
       // Reads that were sent together are refused together, and count as one refusal.
-      const isNews = paces.get(mount) === before;
+      const isNews = throttles.get(mount) === before;
       if (error instanceof FailureError && error.reason === "rate-limited" && isNews)
-        paces.set(mount, slower(before, clock.now(), retryAfterMs(error)));
+        throttles.set(mount, slower(before, clock.now(), retryAfterMs(error)));
       throw error;
     }
   };
   return {
     ...transport,
-    request: async (request) => await paced(request, async () => await transport.request(request)),
-    stream: async (request) => await paced({ ...request, method: "GET" }, async () => await transport.stream(request)),
+    request: async (request) => await throttled(request, async () => await transport.request(request)),
+    stream: async (request) =>
+      await throttled({ ...request, method: "GET" }, async () => await transport.stream(request)),
   };
 }
 
@@ -96,20 +97,20 @@ function mountOf(path: string): string {
 /**
  * Reserves a slot in the queue and returns the wait. If that would be too long, reserves nothing and returns undefined.
  */
-function takeTurn(pace: Pace, { token, timeoutMs }: ThrottledRequest, now: Timestamp): number | undefined {
+function takeTurn(throttle: Throttle, { token, timeoutMs }: ThrottledRequest, now: Timestamp): number | undefined {
   // Reads without a token go first: they find the leader, and all other reads wait for that.
-  const at = token === "none" ? now : Math.max(now, pace.nextAt);
+  const at = token === "none" ? now : Math.max(now, throttle.nextAt);
   if (timeoutMs !== undefined && at - now > Math.min(timeoutMs, LONGEST_WAIT_MS)) return undefined;
-  pace.nextAt = Math.max(pace.nextAt, at + spacingAt(pace, now));
+  throttle.nextAt = Math.max(throttle.nextAt, at + spacingAt(throttle, now));
   return at - now;
 }
 
-function spacingAt({ spacingMs, leastMs, respondedAt }: Pace, now: Timestamp): number {
+function spacingAt({ spacingMs, leastMs, respondedAt }: Throttle, now: Timestamp): number {
   const halvings = Math.floor(Math.max(0, now - (respondedAt ?? now)) / EASE_MS);
   return Math.max(leastMs, Math.floor(spacingMs / 2 ** halvings));
 }
 
-function slower(before: Pace | undefined, now: Timestamp, retryAfter: number | undefined): Pace {
+function slower(before: Throttle | undefined, now: Timestamp, retryAfter: number | undefined): Throttle {
   const isStillShut = before !== undefined && before.respondedAt === undefined;
   const pauseMs = isStillShut ? Math.min(PAUSE_MS.longest, before.pauseMs * 2) : PAUSE_MS.first;
   const pausedUntil = now + (retryAfter ?? pauseMs);
@@ -117,7 +118,7 @@ function slower(before: Pace | undefined, now: Timestamp, retryAfter: number | u
   return { refusedAt: now, pausedUntil, pauseMs, spacingMs, leastMs, nextAt: pausedUntil, respondedAt: undefined };
 }
 
-function wider(before: Pace | undefined, now: Timestamp): Pick<Pace, "spacingMs" | "leastMs"> {
+function wider(before: Throttle | undefined, now: Timestamp): Pick<Throttle, "spacingMs" | "leastMs"> {
   if (before === undefined) return { spacingMs: SPACING_MS.first, leastMs: 0 };
   const refusedMs = spacingAt(before, now);
   const spacingMs = Math.min(SPACING_MS.longest, Math.max(SPACING_MS.first / 2, refusedMs * 2));

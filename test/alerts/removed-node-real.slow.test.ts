@@ -14,7 +14,7 @@ const TEST_MS = 900_000;
 const WHILE_RUNNING = { vault: "VaultNodeRemoved", openbao: "VaultNodeServesOldSecrets" } as const;
 
 /** Only the waiting is shortened, so no page ends here because its hour has passed. */
-const HURRIED = [
+const SHORTENED = [
   "VaultNodeNotMember",
   "VaultNodeSealed",
   "VaultNodeUnreachable",
@@ -23,7 +23,7 @@ const HURRIED = [
 ];
 
 async function startWorld(product: ServerProduct): Promise<TroubledWorld> {
-  const alerts = Object.fromEntries(HURRIED.map((alert) => [alert, { for: "5s" }]));
+  const alerts = Object.fromEntries(SHORTENED.map((alert) => [alert, { for: "5s" }]));
   return await startTroubledWorld({ product, nodes: 3, tls: false }, { alerts });
 }
 

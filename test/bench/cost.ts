@@ -1,12 +1,12 @@
 /*
- * What watching costs, on three real nodes. Times, memory and connections are measured at the real pace: in each 15 s,
- * every side scrapes in a slot of its own, and an empty slot gives Vault's idle CPU. The audit log is counted on a moved
- * clock, for as long as the slowest read takes to come round. SEALWATCH_BENCH_SCRAPES measures more scrapes, and
- * SEALWATCH_BENCH_COUNTS=off leaves out the audit log and OpenBao, which a busy machine does not change.
+ * The cost of monitoring, on three real nodes. Times, memory and connections are measured at the real interval: in each
+ * 15 s, every side scrapes in a slot of its own, and an empty slot gives Vault's idle CPU. The audit log is counted on
+ * a moved clock, for as long as the slowest read takes to come round. SEALWATCH_BENCH_SCRAPES measures more scrapes,
+ * and SEALWATCH_BENCH_COUNTS=off leaves out the audit log and OpenBao, which a busy machine does not change.
  */
 import { setTimeout as pause } from "node:timers/promises";
 import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
-import { audited, INTERVAL_MS, startPacedWatch } from "../exporter/paced-watch.ts";
+import { audited, INTERVAL_MS, startCachedWatch } from "../exporter/cached-watch.ts";
 import { buildProgram, buildRelease } from "./built.ts";
 import { startDirect, startExporter, type Side } from "./cost-sides.ts";
 import { processorMs, rssMbOf, timed } from "./processes.ts";
@@ -30,7 +30,7 @@ async function raftIndex(cluster: OpenBaoCluster): Promise<number> {
 
 async function count(cluster: OpenBaoCluster, { name, intervals, auditMb }: typeof USUAL): Promise<void> {
   const token = await cluster.createToken('path "*" { capabilities = ["read", "list", "sudo"] }');
-  await using watch = await startPacedWatch({ ...cluster, rootToken: token });
+  await using watch = await startCachedWatch({ ...cluster, rootToken: token });
   await watch.scrape();
   const writes: number[] = [];
   const { bytes, paths } = await audited(await cluster.activeNode(), async () => {

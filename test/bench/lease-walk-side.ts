@@ -74,7 +74,7 @@ async function walk(): Promise<number> {
   return walked.mounts.get("database/")?.leases ?? 0;
 }
 
-/** Gives the time of each of many scrapes, one after the other, while the leases are walked at the default pace or not. */
+/** Gives the time of each of many scrapes, one after the other, while the leases are walked at the default rate or not. */
 async function scrapes(walking: boolean): Promise<number[]> {
   const shared = { clock: systemClock, timers: systemTimers, clusters: [cluster] };
   const leaseWalk = createLeaseWalkCollector({

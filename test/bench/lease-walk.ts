@@ -1,8 +1,9 @@
 /*
- * Walks 500 000 leases below 200 prefixes, with the pace lifted, beside bare undici requests for the same lists: once with their answers parsed, the
- * least that gives the counts, and once with answers that nobody looks at. Then the same leases in one list. Then scrapes `/metrics` while the leases
- * are walked at the default pace and while they are not. Run with `node test/bench/lease-walk.ts`.
- * The node is a fake that answers from memory, and each side a process of its own; sides take turns, so that a busy machine slows both.
+ * Walks 500 000 leases below 200 prefixes, with the rate limit lifted, beside bare undici requests for the same lists:
+ * once with their responses parsed, the least that gives the counts, and once with unparsed responses. Then the same
+ * leases in one list. Then scrapes `/metrics` while the leases are walked at the default rate and while they are not.
+ * Run with `node test/bench/lease-walk.ts`. The node is a fake that responds from memory, and each side a process of
+ * its own; sides take turns, so that a busy machine slows both.
  */
 import { measureSide, startServer } from "./processes.ts";
 import { percentile, report, reportRow, reportLimit, type Measured } from "./report.ts";

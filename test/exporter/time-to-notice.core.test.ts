@@ -8,22 +8,22 @@ import { startSimulatedCluster, type SimulatedCluster } from "../../src/sandbox/
 import { createResponseCache } from "../../src/vault/response-cache.ts";
 import { readRules, SUBJECTS } from "../alerts/read-alerts.ts";
 import { fakeCluster } from "./cluster-fixture.ts";
-import { INTERVAL_MS, startPacedWatch } from "./paced-watch.ts";
+import { INTERVAL_MS, startCachedWatch } from "./cached-watch.ts";
 import { recorded } from "./system-responses.ts";
 
 async function start(product: "vault" | "openbao") {
   const held = new AsyncDisposableStack();
   let now = Date.now();
   const vault = held.use(await startSimulatedCluster({ clock: { now: () => now }, product, sealType: "awskms" }));
-  const [paced, unshared] = [
-    held.use(await startPacedWatch(vault)),
-    held.use(await startPacedWatch(vault, { intervalMs: 0 })),
+  const [cached, unshared] = [
+    held.use(await startCachedWatch(vault)),
+    held.use(await startCachedWatch(vault, { intervalMs: 0 })),
   ];
   const pass = (milliseconds: number): void => {
     now += milliseconds;
-    for (const watch of [paced, unshared]) watch.pass(milliseconds);
+    for (const watch of [cached, unshared]) watch.pass(milliseconds);
   };
-  return { vault, paced, unshared, pass, [Symbol.asyncDispose]: async () => await held.disposeAsync() };
+  return { vault, paced: cached, unshared, pass, [Symbol.asyncDispose]: async () => await held.disposeAsync() };
 }
 
 const criticalOf = (page: string): readonly string[] =>
@@ -53,9 +53,9 @@ describe("a critical problem", () => {
     "%s on %s shows at the same scrape as unshared, and to a second scraper one later",
     async (name, product, fault) => {
       await using world = await start(product);
-      const { vault, paced, unshared, pass } = world;
+      const { vault, paced: cached, unshared, pass } = world;
       const scrapeAll = async () => {
-        const [first, fresh] = await Promise.all([paced.scrape(0), unshared.scrape(0)]);
+        const [first, fresh] = await Promise.all([cached.scrape(0), unshared.scrape(0)]);
         return { first: criticalOf(first), fresh: criticalOf(fresh) };
       };
       await scrapeAll();
@@ -67,7 +67,7 @@ describe("a critical problem", () => {
       await fault(vault);
       for (let beat = 0; beat < 5; beat++) {
         pass(13_000);
-        expect(criticalOf(await paced.scrape(0))).toEqual(expect.arrayContaining([...seen.fresh]));
+        expect(criticalOf(await cached.scrape(0))).toEqual(expect.arrayContaining([...seen.fresh]));
         pass(INTERVAL_MS - 13_000);
         seen = await scrapeAll();
         expect(seen.first).toEqual(expect.arrayContaining([...seen.fresh]));

@@ -4,7 +4,7 @@ import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
 /** An application that keeps sending requests, whatever their outcome. */
 export type Application = Disposable;
 
-const PACE_MS = 500;
+const INTERVAL_MS = 500;
 
 /** Its pool of connections. When 128 writes wait, a leader does not respond at all, which is an incident of its own. */
 const AT_ONCE = 40;
@@ -17,7 +17,7 @@ export async function startApplication(cluster: OpenBaoCluster): Promise<Applica
   const token = await cluster.createToken(`path "cubbyhole/*" { capabilities = ["create", "read", "update"] }`);
   const api = await createApiClient(cluster.caFile);
   let waiting = 0;
-  return every(PACE_MS, async (turn) => {
+  return every(INTERVAL_MS, async (turn) => {
     const node = cluster.nodes[turn % cluster.nodes.length];
     if (node === undefined || waiting >= AT_ONCE) return;
     waiting++;

@@ -80,7 +80,7 @@ it("does not keep a limit shut by its own scrapes", async () => {
   }
 
   expect(whole.slice(-25)).toEqual(Array.from({ length: 25 }, () => 14));
-  // The first scrape reaches the limit, and so does the third, which tries a faster pace. That block is the last.
+  // The first scrape reaches the limit, and so does the third, which tries a faster rate. That block is the last.
   expect(Math.max(...refused)).toBeLessThan(181_000);
 });
 

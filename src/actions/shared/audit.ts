@@ -95,9 +95,9 @@ export function pastSlowAudit<A extends Action>(action: A): A {
   return {
     ...action,
     policy: mergePolicy([...action.policy, ...RESPONSE_TIME_POLICY]),
-    preconditions: async (context, input) => await action.preconditions(await withAuditPace(context), input),
-    perform: async (context, input) => await action.perform(await withAuditPace(context), input),
-    probe: async (context, input, attempt) => await action.probe(await withAuditPace(context), input, attempt),
+    preconditions: async (context, input) => await action.preconditions(await detectSlowAudit(context), input),
+    perform: async (context, input) => await action.perform(await detectSlowAudit(context), input),
+    probe: async (context, input, attempt) => await action.probe(await detectSlowAudit(context), input, attempt),
     readWithinMs: ALL_CALLS_MS,
     performWithinMs: ALL_CALLS_MS,
     probeTimeoutMs: ALL_CALLS_MS,
@@ -105,7 +105,7 @@ export function pastSlowAudit<A extends Action>(action: A): A {
 }
 
 /** Ignores failures other than a hanging read: the action will run into them itself, and report them better. */
-async function withAuditPace(context: ActionContext): Promise<ActionContext> {
+async function detectSlowAudit(context: ActionContext): Promise<ActionContext> {
   const { cluster, signal } = context;
   if (signal.aborted) return context;
   const isSlow = await unlessFailed(context, async () => {

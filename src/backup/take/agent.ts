@@ -142,9 +142,9 @@ export class SnapshotAgent {
       this.#note({ lastAttempt: { endedAt: clock.now(), durationMs: clock.now() - startedAt, hasSucceeded } });
     const signal = AbortSignal.any([this.#stopping.signal, ...(lost === undefined ? [] : [lost])]);
     try {
-      await this.#guard(signal, async (pace) => {
+      await this.#guard(signal, async (watchdog) => {
         await takeTurn(this.#options, {
-          ...pace,
+          ...watchdog,
           mayRemove: lost !== undefined,
           onTaken: (taken) => this.#noteTaken(taken, clock.now() - startedAt),
           onRemoved: () => this.#note({ removed: this.#state.removed + 1 }),

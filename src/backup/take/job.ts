@@ -5,7 +5,7 @@ import type { LogFacts, Logger } from "../../lib/logger.ts";
 import type { BackupStorage } from "../destination-client.ts";
 import type { Verifier } from "../verifier.ts";
 import type { Series } from "./names.ts";
-import type { Pace } from "./stall-guard.ts";
+import type { Watchdog } from "./stall-guard.ts";
 import type { SnapshotSource } from "./take-snapshot.ts";
 
 export type Rules = { readonly destination: string; readonly everyMs: number; readonly keep: Keep | undefined };
@@ -27,12 +27,16 @@ export type Job = Rules & {
 };
 
 /** A job at work, for the cluster id of this moment. */
-export type Turn = Job & Pace & { readonly series: Series };
+export type Turn = Job & Watchdog & { readonly series: Series };
 
-export async function beginTurn(job: Job, pace: Pace): Promise<Turn> {
+export async function beginTurn(job: Job, watchdog: Watchdog): Promise<Turn> {
   const { source, suffix } = job;
-  pace.waitFor(`the nodes of ${source.cluster}`);
-  return { ...job, ...pace, series: { cluster: source.cluster, clusterId: await source.clusterId(pace), suffix } };
+  watchdog.waitFor(`the nodes of ${source.cluster}`);
+  return {
+    ...job,
+    ...watchdog,
+    series: { cluster: source.cluster, clusterId: await source.clusterId(watchdog), suffix },
+  };
 }
 
 /** Periods are counted from the Unix epoch, so that all replicas agree on them and the times do not drift. */

@@ -2,7 +2,7 @@ import { refusal } from "../../lib/failure.ts";
 import { beginTurn, periodOf, type Job } from "./job.ts";
 import { openLedger, type Condition } from "./ledger.ts";
 import { planRetention } from "./retention-plan.ts";
-import type { Pace } from "./stall-guard.ts";
+import type { Watchdog } from "./stall-guard.ts";
 import { NO_OWNER, survey, type Held } from "./survey.ts";
 
 export type Previewed = {
@@ -16,9 +16,9 @@ export type Previewed = {
  * What retention will do after the next snapshot; it changes nothing. A snapshot that the job cannot read back is taken
  * to be intact, so the real turn may remove fewer. Throws `FailureError`.
  */
-export async function previewRetention(job: Job, pace: Pace): Promise<readonly Previewed[]> {
+export async function previewRetention(job: Job, watchdog: Watchdog): Promise<readonly Previewed[]> {
   const { destination, everyMs, clock } = job;
-  const turn = await beginTurn(job, pace);
+  const turn = await beginTurn(job, watchdog);
   if (turn.series.clusterId === undefined)
     throw refusal(
       `cannot tell which snapshots are of ${job.source.cluster}: no node tells its id; set clusters[].clusterId`,

@@ -3,14 +3,14 @@ import { formatDuration } from "../../lib/duration.ts";
 import { FailureError } from "../../lib/failure.ts";
 
 /** What guarded work gets: the signal to pass on, and the way to say that it moves. */
-export type Pace = {
+export type Watchdog = {
   readonly signal: AbortSignal;
   /** Restarts the timeout. `party` is named in the error: a node or a destination. A long call may request more time. */
   readonly waitFor: (party: string, atLeastMs?: number) => void;
 };
 
 /** Throws `timeout` if the work stalls, and `aborted`, or the signal's own `FailureError`, if the signal aborts. */
-export type StallGuard = <T>(signal: AbortSignal, work: (pace: Pace) => Promise<T>) => Promise<T>;
+export type StallGuard = <T>(signal: AbortSignal, work: (watchdog: Watchdog) => Promise<T>) => Promise<T>;
 
 type GuardOptions = { readonly task: string; readonly limitMs: number; readonly timers: Timers };
 
@@ -39,7 +39,7 @@ export function createStallGuard({ task, limitMs, timers }: GuardOptions): Stall
       cancel();
       cancel = timers.after(CLEANUP_MS, () => abandon(signal.reason));
     };
-    const waitFor: Pace["waitFor"] = (party, atLeastMs = 0) => {
+    const waitFor: Watchdog["waitFor"] = (party, atLeastMs = 0) => {
       if (signal.aborted) return;
       const ms = Math.max(limitMs, atLeastMs);
       const why = `${party} made no progress for ${formatDuration(ms)}; check it and the network`;

@@ -2,7 +2,7 @@ import type { Clock } from "../../lib/clock.ts";
 import type { BackupStorage } from "../destination-client.ts";
 import { metadataOf, type SnapshotMetadata, type SnapshotOrigin } from "../snapshot-metadata.ts";
 import { createStoredSnapshots } from "../stored-snapshots.ts";
-import type { Pace } from "./stall-guard.ts";
+import type { Watchdog } from "./stall-guard.ts";
 
 type Options = { readonly signal: AbortSignal };
 
@@ -29,14 +29,14 @@ type Order = {
 export type TakenSnapshot = { readonly name: string; readonly key: string; readonly metadata: SnapshotMetadata };
 
 /** Streams one snapshot into the storage, where it appears only if it is whole. The caller writes the metadata. */
-export async function takeSnapshot(order: Order, { signal, waitFor }: Pace): Promise<TakenSnapshot> {
+export async function takeSnapshot(order: Order, { signal, waitFor }: Watchdog): Promise<TakenSnapshot> {
   const { source, storage, nameOf, clock, onBytes } = order;
   const takenAt = clock.now();
   waitFor(`the active node of ${source.cluster}`);
   return await source.withSnapshot({ signal }, async (from, body) => {
     const origin = { ...from, takenAt };
     const name = nameOf(origin);
-    const paced = async function* (): AsyncGenerator<Uint8Array> {
+    const watchedChunks = async function* (): AsyncGenerator<Uint8Array> {
       const node = `the node ${origin.node}`;
       waitFor(node);
       for await (const piece of body) {
@@ -48,7 +48,7 @@ export async function takeSnapshot(order: Order, { signal, waitFor }: Pace): Pro
       waitFor(`${storage.where} (writing ${name})`);
     };
     waitFor(`${storage.where} (writing ${name})`);
-    const read = await createStoredSnapshots(storage).save(name, paced(), { signal });
+    const read = await createStoredSnapshots(storage).save(name, watchedChunks(), { signal });
     return { name, key: storage.keyOf(name), metadata: metadataOf(read, origin) };
   });
 }

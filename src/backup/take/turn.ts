@@ -6,11 +6,11 @@ import { openLedger, type Ledger } from "./ledger.ts";
 import { pointerName, scheduledAt, scheduledName } from "./names.ts";
 import { movePointer } from "./pointer.ts";
 import { applyRetention } from "./retention.ts";
-import type { Pace } from "./stall-guard.ts";
+import type { Watchdog } from "./stall-guard.ts";
 import { NO_OWNER, snapshotKey, survey, type Held, type Survey } from "./survey.ts";
 import { takeSnapshot, type TakenSnapshot } from "./take-snapshot.ts";
 
-type TurnOptions = Pace & {
+type TurnOptions = Watchdog & {
   /** False without the lock: what looks left over may then be another replica's work. */
   readonly mayRemove: boolean;
   readonly onTaken: (taken: TakenSnapshot) => void;

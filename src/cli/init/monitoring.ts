@@ -34,10 +34,10 @@ async function readExample(program: string): Promise<unknown> {
 
 /** A whole prometheus.yml that has only sealwatch's parts, or a copy of the file `existing` with them. */
 export async function prometheusText(plan: Plan, existing: string | undefined): Promise<string> {
-  const { evaluation_interval, ...pace } = z
+  const { evaluation_interval, ...scrapeTiming } = z
     .object({ global: Intervals })
     .parse(await readExample("prometheus")).global;
-  const job = { job_name: OURS, ...pace, static_configs: [{ targets: [plan.target] }] };
+  const job = { job_name: OURS, ...scrapeTiming, static_configs: [{ targets: [plan.target] }] };
   const alertmanagers = plan.alertmanager === undefined ? [] : [alertmanagerAt(new URL(plan.alertmanager))];
   if (existing === undefined)
     return commentedYaml(

@@ -50,7 +50,7 @@ export async function snapshotRetention(cli: Cli, settings: ConfigSettings, flag
     };
     for (const { backup, take } of taking.filter((each) => each.backup.name === (flags.from ?? each.backup.name))) {
       const job = createSnapshotJob({ ...common, backup, take });
-      const planned = await guard(signal, async (pace) => await previewRetention(job, pace));
+      const planned = await guard(signal, async (watchdog) => await previewRetention(job, watchdog));
       const isOff = backup.directory === undefined && verifyBudget(backup) === undefined;
       const snapshots = planned.map((each) =>
         isOff && each.action === "remove" ? { ...each, ...NOT_READ_BACK } : each,

@@ -98,11 +98,11 @@ async function save({ io, signal }: Cli, source: SnapshotSource, { storage, name
   const order = { source, storage, clock: systemClock, onBytes: progress.add };
   const taken = await guard(
     signal,
-    async (pace) => await takeSnapshot({ ...order, nameOf: ({ takenAt }) => nameAt(takenAt) }, pace),
+    async (watchdog) => await takeSnapshot({ ...order, nameOf: ({ takenAt }) => nameAt(takenAt) }, watchdog),
   ).finally(progress.end);
-  await guard(signal, async (pace) => {
-    pace.waitFor(storage.where);
-    await writeMetadata(storage, taken.key, taken.metadata, pace);
+  await guard(signal, async (watchdog) => {
+    watchdog.waitFor(storage.where);
+    await writeMetadata(storage, taken.key, taken.metadata, watchdog);
   }).catch((error: unknown) => io.err(`sealwatch: the snapshot has no metadata: ${toFailure(error).message}`));
   return taken;
 }

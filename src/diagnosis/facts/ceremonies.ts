@@ -73,7 +73,7 @@ export async function readCeremony(
   const endpoints = endpointsOf(name, server);
   for (const endpoint of endpoints) {
     try {
-      return await node.read(withPace(name, endpoint), call);
+      return await node.read(withReadInterval(name, endpoint), call);
     } catch (error) {
       if (!isAbsent(error)) throw error;
     }
@@ -99,9 +99,9 @@ function endpointsOf(name: CeremonyName, { product, version }: Server): readonly
 }
 
 /** Vault audits the status of a root token even without a token, and that of a rekey only with one. */
-function withPace(name: CeremonyName, endpoint: Ceremony): Ceremony {
-  if (name === "root-token") return { ...endpoint, pace: { intervals: 1 } };
-  return endpoint.token === "none" ? endpoint : { ...endpoint, pace: { intervals: 8 } };
+function withReadInterval(name: CeremonyName, endpoint: Ceremony): Ceremony {
+  if (name === "root-token") return { ...endpoint, interval: { intervals: 1 } };
+  return endpoint.token === "none" ? endpoint : { ...endpoint, interval: { intervals: 8 } };
 }
 
 /** 404 if the path does not exist, 405 if it is disabled. */

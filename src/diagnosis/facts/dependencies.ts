@@ -2,7 +2,7 @@ import { ALERT_THRESHOLDS } from "../../lib/alert-thresholds.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { toFailure } from "../../lib/failure.ts";
 import type { CallOptions } from "../../vault/call.ts";
-import { pacedMountTables } from "../../vault/endpoints/mounts.ts";
+import { cachedMountTables } from "../../vault/endpoints/mounts.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { callBudget } from "../call-budget.ts";
 import { probeMount, isCoreMount, type MountFault } from "../clients/probe-mount.ts";
@@ -50,7 +50,7 @@ const EVERY_MS = { urgent: MINUTE_MS / 2, warned: 5 * MINUTE_MS, token: 10 * MIN
 
 /** What clients depend on. Its reads take turns (`rota.ts`), so most looks make no request. */
 export const dependencies = defineFact<Dependencies>({
-  policy: pacedMountTables.map(({ path }) => ({ path, capabilities: ["read"], isOptional: true })),
+  policy: cachedMountTables.map(({ path }) => ({ path, capabilities: ["read"], isOptional: true })),
   native: [MOUNT_COUNT],
   read: async (reads, before) => {
     const node = await reads.active();
@@ -84,7 +84,7 @@ async function listFirst(reads: FactReads, node: Reader, call: CallOptions, sign
 type ReadContext = { readonly node: Reader; readonly call: CallOptions };
 
 async function listMounts({ node, call }: ReadContext, before: readonly Dependency[] | undefined, at: Timestamp) {
-  const tables = pacedMountTables.map(async (each) => await node.read(each, call));
+  const tables = cachedMountTables.map(async (each) => await node.read(each, call));
   const known = new Map(before?.map((each) => [keyOf(each), each]));
   const mounts = (await Promise.all(tables)).flat().filter((mount) => !isCoreMount(mount));
   return mounts.flatMap(({ path: subject, accessor, type, running }): Dependency[] => {

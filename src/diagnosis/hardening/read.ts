@@ -13,7 +13,7 @@ import type { NodeProbe } from "../probe-nodes.ts";
 import { attempt, type Read } from "./attempt.ts";
 import { grantsOf, type Grant } from "./policy-grants.ts";
 import { readNodes, type NodeReading } from "./read-nodes.ts";
-import { walk, type Pace, type Walk } from "./walk.ts";
+import { walk, type WalkThrottle, type Walk } from "./walk.ts";
 
 /** What every point needs but `root-tokens`. */
 export const HARDENING_POLICY: readonly PolicyRule[] = [
@@ -49,7 +49,7 @@ export type ClusterReading = {
   readonly network: Read<PodNetwork> | undefined;
 };
 
-export type ReadOptions = Pace & {
+export type ReadOptions = WalkThrottle & {
   readonly config: ClusterReading["config"];
   readonly cluster: VaultCluster;
   /** A node of another cluster must count as unreachable in these two, so that it gets no token. */
@@ -81,7 +81,7 @@ export async function readCluster(options: ReadOptions): Promise<ClusterReading>
     onActive(async (node) => await node.read(childNamespaces, call).catch(noneIfNotFound)),
     options.network && attempt(options.network()),
   ]);
-  // One after the other, so that the pace holds for both together.
+  // One after the other, so that the rate limit applies to both together.
   const policies = await onActive(async (node) => await walkPolicies(node, options));
   const rootTokens = await onActive(async (node) => await walkTokens(node, options));
   const { expectedNodes } = cluster;

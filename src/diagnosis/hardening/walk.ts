@@ -12,7 +12,7 @@ export type Walk<T> = {
   readonly cutShort?: string;
 };
 
-export type Pace = Pick<HardeningLimits, "requestsPerSecond" | "maxRequests"> & {
+export type WalkThrottle = Pick<HardeningLimits, "requestsPerSecond" | "maxRequests"> & {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly signal: AbortSignal;
@@ -28,7 +28,7 @@ const LONGEST_MS = 30 * 60_000;
 export async function walk<T>(
   keys: readonly string[],
   visit: (key: string) => Promise<readonly T[]>,
-  { requestsPerSecond, maxRequests, clock, timers, signal }: Pace,
+  { requestsPerSecond, maxRequests, clock, timers, signal }: WalkThrottle,
 ): Promise<Walk<T>> {
   const startedAt = clock.now();
   const found: T[] = [];

@@ -61,16 +61,16 @@ export const NO_BASELINE: Baseline = { usual: NOTHING, pauseSeconds: 0 };
 
 /**
  * The clients that used to succeed now fail: nearly nothing succeeds, `leastMissed` successes were due meanwhile, and
- * the attempts go on at `leastPace` of the usual rate or more.
+ * the attempts go on at `minRateShare` of the usual rate or more.
  */
-export function outage({ leastMissed, leastPace }: Readonly<Record<"leastMissed" | "leastPace", number>>): Rule {
+export function outage({ leastMissed, minRateShare }: Readonly<Record<"leastMissed" | "minRateShare", number>>): Rule {
   return {
     drop: 0.9,
     confirms: ({ excess, seconds, busySeconds, followsSuccess }, usual) =>
       followsSuccess &&
       excess >= 8 &&
       perSecond(usual.ok, usual.seconds) * seconds >= leastMissed &&
-      perSecond(excess, busySeconds) >= perSecond(usual.ok, usual.busySeconds) * leastPace,
+      perSecond(excess, busySeconds) >= perSecond(usual.ok, usual.busySeconds) * minRateShare,
   };
 }
 

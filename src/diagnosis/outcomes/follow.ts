@@ -106,11 +106,11 @@ function followMount(before: MountOutcomes | undefined, counted: Counted, period
   };
 }
 
-/** Failing clients may back off to a quarter of their pace. People stop logging in more suddenly than programs do. */
+/** Failing clients may back off to a quarter of their rate. People stop logging in more suddenly than programs do. */
 function outageRule({ gives, type }: MountKind, refusingNodes: number): Rule {
   return outage({
     leastMissed: PASSWORD_METHODS.has(type) ? 25 : 8,
-    leastPace: gives === "logins" ? Math.min(0.25, 0.5 / refusingNodes) : 0.25,
+    minRateShare: gives === "logins" ? Math.min(0.25, 0.5 / refusingNodes) : 0.25,
   });
 }
 

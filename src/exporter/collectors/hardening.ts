@@ -4,7 +4,7 @@ import { POINT_STATES, type Destination } from "../../diagnosis/hardening/point.
 import { HARDENING_POLICY, type ClusterReading } from "../../diagnosis/hardening/read.ts";
 import type { Clock, Timers, Timestamp } from "../../lib/clock.ts";
 import type { Logger } from "../../lib/logger.ts";
-import { createPaced } from "../../lib/pace.ts";
+import { createPeriodicTask } from "../../lib/periodic-task.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
 import { gauge, withSamples, withValue, type Background, type Collector } from "../collector.ts";
 
@@ -91,5 +91,5 @@ function readAtIntervals(last: Map<string, Last>, options: HardeningOptions): Ba
     for (const cluster of clusters.filter(isDue)) if (!signal.aborted) await readOne(cluster, signal);
     return pauseMs;
   };
-  return createPaced(readDue, timers, pauseMs);
+  return createPeriodicTask(readDue, timers, pauseMs);
 }

@@ -110,11 +110,14 @@ async function readQuotas(
   context: CollectContext,
 ): Promise<readonly Named[]> {
   const endsAt = context.clock.now() + context.timeoutMs * SHARE;
-  const pace = { intervals: Math.max(INTERVALS.least, INTERVALS.perQuota * names.length) };
+  const readInterval = { intervals: Math.max(INTERVALS.least, INTERVALS.perQuota * names.length) };
   const read: Named[] = [];
   for (const name of names) {
     if (context.clock.now() >= endsAt) break;
-    const quota = await orNoted(context, active.read({ ...rateLimitQuota(name), pace }, callBudget(context, SHARE)));
+    const quota = await orNoted(
+      context,
+      active.read({ ...rateLimitQuota(name), interval: readInterval }, callBudget(context, SHARE)),
+    );
     if (quota === undefined) break;
     read.push({ name, quota });
   }

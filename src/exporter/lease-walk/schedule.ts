@@ -2,7 +2,7 @@ import type { Exporter } from "../../config/sections/exporter.ts";
 import { wait, type Clock, type Timers, type Timestamp } from "../../lib/clock.ts";
 import { toFailure, type FailureReason } from "../../lib/failure.ts";
 import { silentLogger, type Logger } from "../../lib/logger.ts";
-import { createPaced } from "../../lib/pace.ts";
+import { createPeriodicTask } from "../../lib/periodic-task.ts";
 import { holdLock, LOCK_TTL_MS, type TimedLock } from "../../lib/timed-lock.ts";
 import type { VaultCluster } from "../../vault/cluster.ts";
 import type { Background } from "../collector.ts";
@@ -102,7 +102,7 @@ export function createLeaseWalker(options: WalkerOptions): LeaseWalker {
     if (!signal.aborted) logWalk(logger, cluster.name, walk);
     return walk;
   };
-  return { ...createPaced(walkWhileLocked, timers, pauseMs), view: () => view };
+  return { ...createPeriodicTask(walkWhileLocked, timers, pauseMs), view: () => view };
 }
 
 function createRetryRule(): (walk: Walk) => boolean {

@@ -64,7 +64,7 @@ export type WalkOptions = {
 /** Runs the lease search slowly, one list at a time, for as long as the node stays active and fast. Never throws. */
 export async function walkLeases(options: WalkOptions): Promise<Walk> {
   const { node, tally, limits, clock, signal } = options;
-  const pace = createPace(limits.requestsPerSecond, options);
+  const throttle = createThrottle(limits.requestsPerSecond, options);
   try {
     const search = await searchLeases<Warning>({
       ...limits,
@@ -74,7 +74,7 @@ export async function walkLeases(options: WalkOptions): Promise<Walk> {
       readTotal: async () =>
         (await samplesWithin(node, ["expire_num_leases"], { signal, timeoutMs: CALL_MS }))[0]?.value,
       sizeOf: (mount) => tally?.get(mount)?.leases ?? 0,
-      before: async () => await pace(signal).then(() => undefined),
+      before: async () => await throttle(signal).then(() => undefined),
       after: await watchNode({ node, clock, signal, maxLatency: limits.maxLatency }),
     });
     const { requests, unseen, shortfall } = search;
@@ -95,7 +95,7 @@ function countsOf({ mounts, finishedAt, skipped }: LeaseSearch<Warning>, known: 
 }
 
 /** Returns a function that waits until the next request may be sent. There is no burst after a pause. */
-function createPace(
+function createThrottle(
   requestsPerSecond: number,
   { clock, timers }: { readonly clock: Clock; readonly timers: Timers },
 ): (signal: AbortSignal) => Promise<void> {

@@ -85,8 +85,8 @@ export function windowLane({ most, reserve, windowMs }: WindowLane): Lane {
       taken = taken.filter((at) => at > now - windowMs);
       const room = rank === 0 ? most : most - reserve;
       const leaves = taken[taken.length - room];
-      const paced = rank === 0 ? now : spreadAt(taken, room, windowMs);
-      return Math.max(now, blockedUntil, paced, leaves === undefined ? now : leaves + windowMs);
+      const earliestAt = rank === 0 ? now : spreadAt(taken, room, windowMs);
+      return Math.max(now, blockedUntil, earliestAt, leaves === undefined ? now : leaves + windowMs);
     },
     take: (now) => {
       taken = [...taken, now];

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { enveloped, escapePath, PACE, type Change, type Endpoint } from "../endpoint.ts";
+import { enveloped, escapePath, READ_INTERVALS, type Change, type Endpoint } from "../endpoint.ts";
 
 export type AuditDevice = {
   /** With a trailing slash: `file/`. */
@@ -37,7 +37,7 @@ function keepsNothing({ file_path, path }: z.infer<typeof Options>): boolean {
 export const sysAudit: Endpoint<readonly AuditDevice[]> = {
   path: "sys/audit",
   token: "read",
-  pace: { ...PACE.rare, cue: { metric: "audit_*__log_request_count", by: "growth" } },
+  interval: { ...READ_INTERVALS.rare, cue: { metric: "audit_*__log_request_count", by: "growth" } },
   response: enveloped(
     z.record(z.string(), z.object({ type: z.string(), local: z.boolean().nullish(), options: Options.nullish() })),
   ).transform((devices) =>

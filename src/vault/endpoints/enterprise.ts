@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { enveloped, parseGoTime, PACE, type Endpoint, type Parsed } from "../endpoint.ts";
+import { enveloped, parseGoTime, READ_INTERVALS, type Endpoint, type Parsed } from "../endpoint.ts";
 import { HEALTH_CODES } from "./health.ts";
 
 /** In Unix time: when the licence expires, and from when no node starts or unseals with it. */
@@ -15,7 +15,7 @@ type LicenseTimes = Parsed<typeof LicenseTimes>;
 export const licenseStatus: Endpoint<LicenseTimes> = {
   path: "sys/license/status",
   token: "read",
-  pace: { ...PACE.setting, cue: "license" },
+  interval: { ...READ_INTERVALS.setting, cue: "license" },
   response: enveloped(z.object({ autoloaded: LicenseTimes })).transform(({ autoloaded }) => autoloaded),
 };
 
@@ -108,6 +108,6 @@ type ReplicationStatus = Parsed<typeof ReplicationStatus>;
 export const replicationStatus: Endpoint<ReplicationStatus> = {
   path: "sys/replication/status",
   token: "none",
-  pace: PACE.state,
+  interval: READ_INTERVALS.state,
   response: enveloped(ReplicationStatus),
 };

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { FailureError } from "../../lib/failure.ts";
 import { callFailure, parseResponse, type CallOptions, type VaultTransport } from "../call.ts";
-import { camel, enveloped, PACE, type Change, type Endpoint, type Parsed } from "../endpoint.ts";
+import { camel, enveloped, READ_INTERVALS, type Change, type Endpoint, type Parsed } from "../endpoint.ts";
 
 /**
  * The status codes besides 200 that `sys/health` responds with, always with the same body. Vault 1.19 added 474 and
@@ -201,7 +201,7 @@ export type HaNode = Parsed<typeof HaNode>;
 export const sysHaStatus: Endpoint<readonly HaNode[]> = {
   path: "sys/ha-status",
   token: "read",
-  pace: PACE.state,
+  interval: READ_INTERVALS.state,
   response: enveloped(z.object({ nodes: z.array(HaNode) })).transform(({ nodes }) => nodes),
 };
 

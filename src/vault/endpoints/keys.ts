@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { camel, enveloped, parseGoTime, PACE, type Change, type Endpoint, type Parsed } from "../endpoint.ts";
+import { camel, enveloped, parseGoTime, READ_INTERVALS, type Change, type Endpoint, type Parsed } from "../endpoint.ts";
 
 const KeyStatus = z
   .object({ term: z.number(), install_time: z.string(), encryptions: z.number().optional() })
@@ -20,7 +20,7 @@ type KeyStatus = Parsed<typeof KeyStatus>;
 export const sysKeyStatus: Endpoint<KeyStatus> = {
   path: "sys/key-status",
   token: "read",
-  pace: PACE.rare,
+  interval: READ_INTERVALS.rare,
   response: enveloped(KeyStatus),
 };
 

@@ -2,7 +2,7 @@ import { z } from "zod";
 import {
   enveloped,
   escapePath,
-  PACE,
+  READ_INTERVALS,
   type Change,
   type Endpoint,
   type Parsed,
@@ -63,7 +63,7 @@ export const irrevocableLeases: Endpoint<IrrevocableLeases> = {
   path: "sys/leases/count",
   query: { type: "irrevocable" },
   token: "read",
-  pace: { ...PACE.rare, cue: { metric: "expire_num_irrevocable_leases", by: "value" } },
+  interval: { ...READ_INTERVALS.rare, cue: { metric: "expire_num_irrevocable_leases", by: "value" } },
   response: enveloped(IrrevocableLeases),
 };
 

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { withChildNamespaces } from "../../lib/vault-policy.ts";
 import type { CallOptions } from "../call.ts";
-import { enveloped, escapePath, PACE, type Endpoint } from "../endpoint.ts";
+import { enveloped, escapePath, READ_INTERVALS, type Endpoint } from "../endpoint.ts";
 import type { VaultNode } from "../node.ts";
 import { inNamespace } from "./namespaces.ts";
 
@@ -39,7 +39,10 @@ export const sysMounts = mountTable("sys/mounts", "");
 export const sysAuthMethods = mountTable("sys/auth", "auth/");
 
 /** Both tables for the diagnosis. Checks, which must see a change at once, use those above. */
-export const pacedMountTables = [sysMounts, sysAuthMethods].map((table) => ({ ...table, pace: PACE.state }));
+export const cachedMountTables = [sysMounts, sysAuthMethods].map((table) => ({
+  ...table,
+  interval: READ_INTERVALS.state,
+}));
 
 function mountTable(path: string, prefix: string): Endpoint<readonly Mount[]> {
   // Vault repeats the table at the top of the response, but there it is mixed with keys that are not mounts.
@@ -66,5 +69,11 @@ export async function readMounts(node: VaultNode, namespace: string, call: CallO
  */
 export function mountHelp(mount: string): Endpoint<unknown> {
   const path = escapePath(`${mount}sealwatch-probe`);
-  return { path, query: { help: "1" }, token: "read", pace: PACE.state, response: z.object({ help: z.string() }) };
+  return {
+    path,
+    query: { help: "1" },
+    token: "read",
+    interval: READ_INTERVALS.state,
+    response: z.object({ help: z.string() }),
+  };
 }

@@ -2,7 +2,7 @@ import { z } from "zod";
 import { FailureError, statusCodeOf } from "../../lib/failure.ts";
 import { withChildNamespaces, type PolicyRule } from "../../lib/vault-policy.ts";
 import type { CallOptions } from "../call.ts";
-import { enveloped, escapePath, PACE, type Endpoint } from "../endpoint.ts";
+import { enveloped, escapePath, READ_INTERVALS, type Endpoint } from "../endpoint.ts";
 import { forwardedCall, type SysHealth } from "./health.ts";
 
 /** The part of `VaultNode` that is used here. That type imports this folder. */
@@ -27,7 +27,7 @@ export const childNamespaces: Endpoint<readonly string[]> = {
   path: "sys/namespaces",
   query: { list: "true" },
   token: "read",
-  pace: PACE.state,
+  interval: READ_INTERVALS.state,
   response: enveloped(z.object({ keys: z.array(z.string()).default([]) })).transform(({ keys }) => keys),
 };
 

@@ -4,7 +4,7 @@ import type { PolicyRule } from "../../lib/vault-policy.ts";
 import {
   enveloped,
   escapePath,
-  PACE,
+  READ_INTERVALS,
   parseGoDuration,
   type Endpoint,
   type Parsed,
@@ -24,7 +24,7 @@ export function pkiPolicy(mount: string): readonly PolicyRule[] {
 }
 
 function read<T>(path: string, data: z.ZodType<T>): Endpoint<T> {
-  return { path: escapePath(path), token: "read", pace: PACE.state, response: enveloped(data) };
+  return { path: escapePath(path), token: "read", interval: READ_INTERVALS.state, response: enveloped(data) };
 }
 
 const LIST = { query: { list: "true" } };

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { enveloped, PACE, type Change, type Endpoint, type Parsed } from "../endpoint.ts";
+import { enveloped, READ_INTERVALS, type Change, type Endpoint, type Parsed } from "../endpoint.ts";
 
 const RateLimitQuota = z
   .object({ rate: z.number(), interval: z.number(), path: z.string().default(""), role: z.string().default("") })
@@ -19,7 +19,7 @@ export const rateLimitQuotas: Endpoint<readonly string[]> = {
   path: "sys/quotas/rate-limit",
   query: { list: "true" },
   token: "read",
-  pace: { ...PACE.setting, cue: { metric: "quota_rate_limit_violation", by: "growth" } },
+  interval: { ...READ_INTERVALS.setting, cue: { metric: "quota_rate_limit_violation", by: "growth" } },
   accept: [404],
   response: z.union([
     enveloped(z.object({ keys: z.array(z.string()) })).transform(({ keys }) => keys),
@@ -36,7 +36,7 @@ export function rateLimitQuota(name: string): Endpoint<RateLimitQuota> {
 export const exemptPaths: Endpoint<readonly string[]> = {
   path: "sys/quotas/config",
   token: "read",
-  pace: PACE.rare,
+  interval: READ_INTERVALS.rare,
   response: enveloped(z.object({ rate_limit_exempt_paths: z.array(z.string()).nullish() })).transform(
     (config) => config.rate_limit_exempt_paths ?? [],
   ),

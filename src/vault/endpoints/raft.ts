@@ -9,14 +9,14 @@ import {
   enveloped,
   parseGoDuration,
   parseGoTime,
-  PACE,
+  READ_INTERVALS,
   type Change,
   type Endpoint,
   type Parsed,
   type StreamedEndpoint,
 } from "../endpoint.ts";
 
-const WITHOUT_RAFT = { intervalsWithoutRaft: PACE.rare.intervals };
+const WITHOUT_RAFT = { intervalsWithoutRaft: READ_INTERVALS.rare.intervals };
 
 const RaftServer = z
   .object({
@@ -38,7 +38,7 @@ export type RaftConfiguration = Parsed<typeof RaftConfiguration>;
 export const raftConfiguration: Endpoint<RaftConfiguration> = {
   path: "sys/storage/raft/configuration",
   token: "read",
-  pace: { ...PACE.rare, cue: "members", ...WITHOUT_RAFT },
+  interval: { ...READ_INTERVALS.rare, cue: "members", ...WITHOUT_RAFT },
   response: enveloped(z.object({ config: RaftConfiguration }).transform(({ config }) => config)),
 };
 
@@ -89,7 +89,7 @@ export type AutopilotState = Parsed<typeof AutopilotState>;
 export const autopilotState: Endpoint<AutopilotState> = {
   path: "sys/storage/raft/autopilot/state",
   token: "read",
-  pace: { ...PACE.state, ...WITHOUT_RAFT },
+  interval: { ...READ_INTERVALS.state, ...WITHOUT_RAFT },
   response: enveloped(AutopilotState),
 };
 

@@ -1,5 +1,12 @@
 import { z } from "zod";
-import { enveloped, parseGoTime, PACE, type Endpoint, type Parsed, type StreamedEndpoint } from "../endpoint.ts";
+import {
+  enveloped,
+  parseGoTime,
+  READ_INTERVALS,
+  type Endpoint,
+  type Parsed,
+  type StreamedEndpoint,
+} from "../endpoint.ts";
 
 /**
  * `GET sys/metrics?format=prometheus` (`read`): Vault's own metrics; a plain standby redirects (`standby`). The limit
@@ -9,7 +16,7 @@ export const sysMetrics: StreamedEndpoint = {
   path: "sys/metrics",
   query: { format: "prometheus" },
   token: "read",
-  pace: PACE.state,
+  interval: READ_INTERVALS.state,
   maxBytes: 32 * 1024 * 1024,
 };
 
@@ -147,7 +154,7 @@ export type HostInfo = Parsed<typeof HostInfo>;
 export const sysHostInfo: Endpoint<HostInfo> = {
   path: "sys/host-info",
   token: "read",
-  pace: PACE.state,
+  interval: READ_INTERVALS.state,
   response: enveloped(HostInfo),
 };
 

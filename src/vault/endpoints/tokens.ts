@@ -2,7 +2,7 @@ import { z } from "zod";
 import { FailureError } from "../../lib/failure.ts";
 import type { PolicyRule } from "../../lib/vault-policy.ts";
 import { parseResponse, type CallOptions, type VaultTransport } from "../call.ts";
-import { enveloped, parseGoTime, PACE, type Change, type Endpoint, type Parsed } from "../endpoint.ts";
+import { enveloped, parseGoTime, READ_INTERVALS, type Change, type Endpoint, type Parsed } from "../endpoint.ts";
 import { isAdministrative, isRootOnly, namespacePath } from "./namespaces.ts";
 
 /** Leaves out the token itself, its accessor and its policies. */
@@ -38,7 +38,7 @@ export type OwnToken = Parsed<typeof OwnToken>;
 export const tokenLookupSelf: Endpoint<OwnToken> = {
   path: "auth/token/lookup-self",
   token: "read",
-  pace: PACE.state,
+  interval: READ_INTERVALS.state,
   response: enveloped(OwnToken),
 };
 
@@ -203,7 +203,7 @@ export const TOKEN_LOOKUP_POLICY: PolicyRule = {
 
 /** The same path, read only for how long the token lives. For the tokens that the configuration names. */
 export function tokenLifeByAccessor(accessor: string): Endpoint<OwnToken> {
-  return { ...tokenByAccessor(accessor), pace: PACE.state, response: enveloped(OwnToken) };
+  return { ...tokenByAccessor(accessor), interval: READ_INTERVALS.state, response: enveloped(OwnToken) };
 }
 
 /** Leaves time for the revocation to arrive: Vault accepts none for a token that has expired. */

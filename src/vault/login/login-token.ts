@@ -49,7 +49,7 @@ const REVOKE_MS = 2000;
  */
 export class LoginToken implements TokenSource {
   readonly #options: LoginTokenOptions;
-  readonly #pace: LoginPace;
+  readonly #pace: LoginBackoff;
   readonly #ending = new AbortController();
   /** Replaced tokens that wait for their revocation, each with the function that cancels its timer. */
   readonly #retiring = new Map<Secret, () => void>();
@@ -62,7 +62,7 @@ export class LoginToken implements TokenSource {
 
   constructor(options: LoginTokenOptions) {
     this.#options = options;
-    this.#pace = createLoginPace(options.random);
+    this.#pace = createLoginBackoff(options.random);
     this.#failure = noToken(options.cluster, "sealwatch has not logged in yet");
   }
 
@@ -127,7 +127,7 @@ export class LoginToken implements TokenSource {
     });
   }
 
-  /** Renews the token if it is renewable, else logs in if the pace allows it. */
+  /** Renews the token if it is renewable, else logs in if the backoff allows it. */
   async #renewOrLogIn(): Promise<void> {
     const held = this.#alive();
     if (held?.renewable === true) await this.#renew(held);
@@ -245,7 +245,7 @@ function renewToken(held: HeldToken, issued: IssuedToken, now: Timestamp, random
 }
 
 /** Spaces out logins: a cluster in trouble must not get a storm of them. */
-type LoginPace = {
+type LoginBackoff = {
   readonly notBefore: (now: Timestamp) => Timestamp;
   readonly begin: (now: Timestamp) => void;
 };
@@ -260,7 +260,7 @@ const APART_MS = 60_000;
  * The first login may happen at once. While logins follow each other, whether they failed or their tokens were revoked,
  * the wait doubles up to 30 s. `random` (0 to 1) keeps several instances apart.
  */
-function createLoginPace(random: () => number): LoginPace {
+function createLoginBackoff(random: () => number): LoginBackoff {
   let last = -Infinity;
   let inARow = 0;
   let notBefore = 0;

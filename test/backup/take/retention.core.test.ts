@@ -21,7 +21,7 @@ function world(...destinations: Rules[]) {
   const [bucket, { source, node }, { logger, lines }] = [createBucket(), createSource(), createLog()];
   const parts = new Map(destinations.map(({ destination }) => [destination, jobIn(bucket.storage)]));
   const siblings = async () => destinations.map((each) => ({ ...each, isHere: true }));
-  const pace = { signal: new AbortController().signal, waitFor: () => {} };
+  const watchdog = { signal: new AbortController().signal, waitFor: () => {} };
   const jobOf = (rules: Rules & Partial<Job>, at: number) => ({
     ...(parts.get(rules.destination) ?? jobIn(bucket.storage)),
     source,
@@ -31,8 +31,8 @@ function world(...destinations: Rules[]) {
     ...rules,
   });
   const notes = { onTaken: () => {}, onRemoved: () => {}, onRetentionFailed: () => {} };
-  const turn = async (rules: Rules & Partial<Job>, at: number, signal = pace.signal) =>
-    await takeTurn(jobOf(rules, at), { ...pace, ...notes, signal, mayRemove: true }).catch(String);
+  const turn = async (rules: Rules & Partial<Job>, at: number, signal = watchdog.signal) =>
+    await takeTurn(jobOf(rules, at), { ...watchdog, ...notes, signal, mayRemove: true }).catch(String);
   const snapshots = () => [...bucket.objects.keys()].filter((key) => key.endsWith(".snap") && key !== POINTER);
   return {
     ...bucket,
@@ -40,7 +40,7 @@ function world(...destinations: Rules[]) {
     lines,
     turn,
     snapshots,
-    preview: async (rules: Rules, at: number) => await previewRetention(jobOf(rules, at), pace),
+    preview: async (rules: Rules, at: number) => await previewRetention(jobOf(rules, at), watchdog),
     /** Snapshots as version 1.0.0 took them, without an owner. */
     inherit: async (times: readonly number[]) => {
       for (const at of times) await turn({ destination: "old", everyMs: HOUR, keep: undefined }, at);

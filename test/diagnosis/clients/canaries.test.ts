@@ -40,7 +40,7 @@ async function start(stack, clientsOf, { logsIn = true } = {}) {
 }
 
 describe("a canary", () => {
-  it("logs in at its own pace, leaves no token, and fails only at the second refusal", async () => {
+  it("logs in at its own interval, leaves no token, and fails only at the second refusal", async () => {
     await using stack = new AsyncDisposableStack();
     const { server, cluster, state, poll } = await start(stack, () => ({
       canaries: [{ name: "shop", auth, read: "/v1/sys/key-status" }],

@@ -20,7 +20,7 @@ async function walkOver(keys: readonly string[], limits: object = {}) {
 }
 
 describe("a walk over tokens or policies", () => {
-  it("keeps its pace, and is whole although an item has gone meanwhile", async () => {
+  it("respects its rate limit, and is complete although an item was deleted meanwhile", async () => {
     expect(await walkOver(["a", "not-found", "c"])).toEqual({
       listed: 3,
       read: 2,

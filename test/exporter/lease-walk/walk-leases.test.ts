@@ -129,7 +129,7 @@ describe("a walk that may cost only so much", () => {
     expect((await walking).shortfall).toBeUndefined();
   });
 
-  it("keeps its pace when the clock is set back", async () => {
+  it("keeps its request rate when the clock is set back", async () => {
     const time = createManualTime();
     const cluster = clusterWith(LEASES);
     const clock = { now: () => time.clock.now() - (listed(cluster).length < 2 ? 0 : 7_200_000) };

@@ -40,7 +40,7 @@ export async function prepareLogin(
 }
 
 /** How long it waits between two reads of one node: a client that hurries, and leaves the machine time for others. */
-const PACE_MS = 100;
+const INTERVAL_MS = 100;
 
 const READS = 'path "payments/*" { capabilities = ["read"] }';
 
@@ -68,7 +68,7 @@ export async function startIntruder(cluster: OpenBaoCluster, given?: string): Pr
       const at = Date.now();
       requestTimes.push(at);
       if (response.includes("canary-of-payments")) got.push({ node: node.name, at });
-      await pause(PACE_MS, undefined, { signal: end.signal }).catch(() => undefined);
+      await pause(INTERVAL_MS, undefined, { signal: end.signal }).catch(() => undefined);
     }
   });
   const gotFrom = (since: number): readonly string[] => [

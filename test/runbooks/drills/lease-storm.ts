@@ -7,7 +7,7 @@ const AT_ONCE = 128;
 const BACK_OFF_MS = 100;
 
 /** At most 100 leases a second, however fast the machine is. */
-const PACE_MS = 10;
+const INTERVAL_MS = 10;
 const MOST_ROUNDS = 20;
 
 /** The role whose leases explode, and one that is used as it should be. */
@@ -64,7 +64,7 @@ export async function startNoisyClient(cluster: OpenBaoCluster, path: string): P
       const code = await lender.ask(path).catch(() => 0);
       codes.set(code, (codes.get(code) ?? 0) + 1);
       // One that is refused tries again a little later, as a client library would.
-      await delay(code === 200 ? PACE_MS : BACK_OFF_MS);
+      await delay(code === 200 ? INTERVAL_MS : BACK_OFF_MS);
     }
   })();
   const stop = async (): Promise<void> => {

@@ -22,7 +22,7 @@ export type Load = AsyncDisposable & { readonly end: () => Promise<LoadResult> }
 const PATIENCE_MS = 3000;
 
 /** Between two reads, and between two writes: the machine has other work. */
-const PACE_MS = 40;
+const INTERVAL_MS = 40;
 
 /**
  * Writes one secret after the other (kv version 2, mounted here) and reads what was acknowledged, both without end, as
@@ -64,7 +64,7 @@ export async function startLoad(cluster: OpenBaoCluster): Promise<Load> {
 async function repeat(work: (number: number) => Promise<void>, signal: AbortSignal): Promise<void> {
   for (let number = 1; !signal.aborted; number++) {
     await work(number);
-    await pause(PACE_MS);
+    await pause(INTERVAL_MS);
   }
 }
 
@@ -91,7 +91,7 @@ async function createClient({ nodes, caFile, rootToken: token }: OpenBaoCluster)
 async function firstWrite(send: SendRequest): Promise<void> {
   for (let tried = 0; tried < 100; tried++) {
     if (await send("POST", 0)) return;
-    await pause(PACE_MS);
+    await pause(INTERVAL_MS);
   }
   throw new Error("the new mount takes no secret");
 }

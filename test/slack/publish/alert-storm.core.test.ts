@@ -17,7 +17,7 @@ function storm(): readonly AlertGroup[] {
 }
 
 describe("five hundred alerts at once", () => {
-  it("have one card each, those that wake people first, at Slack's pace, and a gate goes before all of them", async () => {
+  it("have one card each, those that wake people first, within Slack's rate limit, and a gate goes before all of them", async () => {
     await using world = await openPress();
     const groups = storm();
     for (const group of groups) await world.alert(group);

@@ -51,7 +51,7 @@ describe("a call that takes long", () => {
     expect(world.slack.messages()).toHaveLength(1);
   });
 
-  it("keeps that pace beside two others", async () => {
+  it("keeps that interval beside two others", async () => {
     const runIds = ["R1", "R2", "R3"];
     await using world = await calling(...runIds);
     await world.time.pass(130_000);

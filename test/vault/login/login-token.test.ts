@@ -53,7 +53,7 @@ describe("logging in", () => {
     expect(world.calledTimes("login")).toBe(waits.length + 2);
   });
 
-  it("is not hurried by readers", async () => {
+  it("is not triggered early by readers", async () => {
     const { token, world } = begin();
     world.failing = "refused";
     for (let scrape = 0; scrape < 20; scrape += 1) await token.read().catch(() => {});

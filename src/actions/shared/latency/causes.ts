@@ -188,9 +188,9 @@ function slowReads({ reads, requests }: LeaderMetrics, facts: LatencyFacts): Cau
 }
 
 function leaseStorm({ leases: { count, perSecond, queue, revokedPerSecond } }: LeaderMetrics): Cause[] {
-  const pace = Math.max(Math.abs(perSecond), revokedPerSecond);
-  if (queue < STORM.queue && pace < STORM.perSecond) return [];
-  const size = Math.max(queue / (10 * STORM.queue), pace / (10 * STORM.perSecond));
+  const rate = Math.max(Math.abs(perSecond), revokedPerSecond);
+  if (queue < STORM.queue && rate < STORM.perSecond) return [];
+  const size = Math.max(queue / (10 * STORM.queue), rate / (10 * STORM.perSecond));
   const change = `${whole(Math.abs(perSecond))} ${perSecond < 0 ? "fewer" : "more"} every second`;
   return [
     {
@@ -212,13 +212,13 @@ function oneClient(facts: LatencyFacts, perSecond: number, { slow, explained }: 
   if (crowd.atOnce < CROWD.atOnce && perSecond * busiest.share < CROWD.perSecond) return [];
   const busy = host?.busyPercent ?? 0;
   if (!slow && busy < MACHINE.busy) return [];
-  const pace = busiest.mountPerSecond === undefined ? "" : ` (${whole(busiest.mountPerSecond)} requests/s)`;
+  const rate = busiest.mountPerSecond === undefined ? "" : ` (${whole(busiest.mountPerSecond)} requests/s)`;
   const machine = busy < MACHINE.busy ? "" : `; CPU ${whole(busy)} %`;
   return [
     {
       cause: "client",
       score: busiest.share * (1 - explained),
-      reason: `${whole(crowd.atOnce)} requests in flight, ${whole(busiest.share * 100)} % from ${busiest.name}, mostly on ${busiest.mount}${pace}${machine}`,
+      reason: `${whole(crowd.atOnce)} requests in flight, ${whole(busiest.share * 100)} % from ${busiest.name}, mostly on ${busiest.mount}${rate}${machine}`,
     },
   ];
 }

@@ -8,7 +8,7 @@ import { startCuttingProxy, type Cut, type CuttingProxy } from "./cutting-proxy.
 import { testServer } from "./test-database.ts";
 
 /** Nobody waits for long in a test. */
-const hurried: Timers = {
+const fastTimers: Timers = {
   after: (_milliseconds, callback) => {
     const timer = setTimeout(callback, 1);
     return () => clearTimeout(timer);
@@ -27,7 +27,7 @@ describeWith(["postgresql"], "a connection to PostgreSQL that breaks", () => {
   beforeEach(async () => {
     const database = await emptyDatabase();
     proxy = await startCuttingProxy(server().port);
-    store = await open({ database, port: proxy.port, timers: hurried });
+    store = await open({ database, port: proxy.port, timers: fastTimers });
     other = await open({ database });
     await store.runs.append("R1", 0, [said("one")], summary());
   });

@@ -6,9 +6,9 @@ import { describeOnBoth } from "../support/real.ts";
 import { startRelay } from "../support/relay.ts";
 import { showOldCertificate } from "../troubles/old-certificate.ts";
 import { write } from "../troubles/operator.ts";
-import { audited, startPacedWatch, valuesOf } from "./paced-watch.ts";
+import { audited, startCachedWatch, valuesOf } from "./cached-watch.ts";
 
-type Watch = Awaited<ReturnType<typeof startPacedWatch>>;
+type Watch = Awaited<ReturnType<typeof startCachedWatch>>;
 
 async function expectFewRequests(cluster: OpenBaoCluster, watch: Watch): Promise<void> {
   for (let quota = 0; quota < 5; quota++) {
@@ -55,7 +55,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "cached responses and connection
     const leader = await cluster.activeNode();
     using relay = await startRelay(leader.address);
     const standbys = cluster.nodes.filter(({ name }) => name !== leader.name);
-    await using watch = await startPacedWatch({
+    await using watch = await startCachedWatch({
       ...cluster,
       nodes: [{ ...leader, address: relay.address }, ...standbys],
     });

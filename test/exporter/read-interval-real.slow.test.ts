@@ -2,7 +2,7 @@ import { expect, it } from "@jest/globals";
 import { createSealable, namespaceApi, post } from "../support/namespaces.ts";
 import { openBaoForTest } from "../support/openbao.ts";
 import { describeWith } from "../support/real.ts";
-import { audited, startPacedWatch } from "./paced-watch.ts";
+import { audited, startCachedWatch } from "./cached-watch.ts";
 
 const BEATS = 40;
 
@@ -11,7 +11,7 @@ describeWith(["openbao", "openssl"], "OpenBao with namespaces, behind one addres
     await using cluster = await openBaoForTest({ product: "openbao", nodes: 3, multiplier: 5 });
     const leader = await cluster.activeNode();
     for (let team = 0; team < 12; team++) await post(cluster, namespaceApi(`team${team}`));
-    await using watch = await startPacedWatch({ ...cluster, nodes: [leader] });
+    await using watch = await startCachedWatch({ ...cluster, nodes: [leader] });
     const watchFor = async (beats: number): Promise<void> => {
       for (let beat = 0; beat < beats; beat++) {
         if (beat % 2 === 0) await watch.cluster.oneAddress?.refresh();

@@ -24,17 +24,24 @@ export function readName(node: string, { path }: Pick<StreamedEndpoint, "path">)
  * A node for one poll. Each read is made once, however many collectors want it, within the first one's time limit. A
  * read that declares a read interval may get the response of an earlier poll.
  */
-export function paceNode(node: VaultNode, { cache, requester, cueOf, hasOtherStorage, got }: Pacing): VaultNode {
+export function createCachedNode(
+  node: VaultNode,
+  { cache, requester, cueOf, hasOtherStorage, got }: Pacing,
+): VaultNode {
   const reads = new Map<string, Map<unknown, Promise<unknown>>>();
-  const paced = async <T>({ pace, ...request }: StreamedEndpoint, read: () => Promise<T>, call: CallOptions = {}) => {
-    if (cache === undefined || pace === undefined) return await read();
+  const readCached = async <T>(
+    { interval, ...request }: StreamedEndpoint,
+    read: () => Promise<T>,
+    call: CallOptions = {},
+  ) => {
+    if (cache === undefined || interval === undefined) return await read();
     const [key, what] = [JSON.stringify([node.name, request]), readName(node.name, request)];
-    const cue = pace.cue && cueOf(pace.cue);
+    const cue = interval.cue && cueOf(interval.cue);
     // A first read does not wait for it.
     cue?.catch(() => undefined);
     const lasting = {
-      intervals: pace.intervals,
-      intervalsIfAbsent: hasOtherStorage() ? pace.intervalsWithoutRaft : undefined,
+      intervals: interval.intervals,
+      intervalsIfAbsent: hasOtherStorage() ? interval.intervalsWithoutRaft : undefined,
     };
     const response = await cache.get({ ...lasting, key, path: request.path, what, cue, call, read }, requester);
     got.set(what, response);
@@ -44,7 +51,7 @@ export function paceNode(node: VaultNode, { cache, requester, cueOf, hasOtherSto
     // Two endpoints may have the same path and parse the response differently.
     const key = JSON.stringify(request);
     const responses = reads.get(key) ?? new Map<unknown, Promise<unknown>>();
-    const response = responses.get(form) ?? paced(request, read, call);
+    const response = responses.get(form) ?? readCached(request, read, call);
     reads.set(key, responses.set(form, response));
     return (await response) as T;
   };
@@ -55,14 +62,14 @@ export function paceNode(node: VaultNode, { cache, requester, cueOf, hasOtherSto
     irrevocableLeases: async (call) => await once(irrevocableLeases, () => node.irrevocableLeases(call), call),
     autopilotState: async (call) => await once(autopilotState, () => node.autopilotState(call), call),
     stream: async (endpoint, call) => {
-      if (cache === undefined || endpoint.pace === undefined) return await node.stream(endpoint, call);
+      if (cache === undefined || endpoint.interval === undefined) return await node.stream(endpoint, call);
       let own: VaultStream | undefined;
       const read = async (): Promise<Page | undefined> => {
         const page = await readAhead(await node.stream(endpoint, call));
         own = replay(page);
         return page.rest === undefined ? page : undefined;
       };
-      const page = await paced(endpoint, read, call);
+      const page = await readCached(endpoint, read, call);
       if (page !== undefined) return replay(page);
       got.delete(readName(node.name, endpoint));
       return own ?? (await node.stream(endpoint, call));

@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { systemClock } from "../../src/app/system.ts";
 import { startSimulatedCluster } from "../../src/sandbox/vault/simulated-cluster.ts";
 import { startRelay } from "../support/relay.ts";
-import { startPacedWatch, UNAUDITED, valuesOf } from "./paced-watch.ts";
+import { startCachedWatch, UNAUDITED, valuesOf } from "./cached-watch.ts";
 
 const STATE = [
   "auth/token/lookup-self",
@@ -12,10 +12,10 @@ const STATE = [
 ];
 
 /** After two scrapes. */
-async function start(options?: Parameters<typeof startPacedWatch>[1], product: "vault" | "openbao" = "vault") {
+async function start(options?: Parameters<typeof startCachedWatch>[1], product: "vault" | "openbao" = "vault") {
   const held = new AsyncDisposableStack();
   const vault = held.use(await startSimulatedCluster({ clock: systemClock, product }));
-  const watch = held.use(await startPacedWatch(vault, options));
+  const watch = held.use(await startCachedWatch(vault, options));
   const requestsDuring = async (work: () => Promise<unknown>): Promise<readonly string[]> => {
     const from = vault.calls.length;
     await work();
@@ -100,7 +100,7 @@ describe("a cached setting", () => {
   it("is not read again for a node that is reached at another address than it advertises", async () => {
     await using vault = await startSimulatedCluster({ clock: systemClock });
     using relay = await startRelay(vault.nodes[0]?.address ?? "");
-    await using watch = await startPacedWatch({
+    await using watch = await startCachedWatch({
       ...vault,
       nodes: vault.nodes.with(0, { name: "vault-0", raftNodeId: "vault-0", address: relay.address }),
     });

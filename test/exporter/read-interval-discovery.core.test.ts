@@ -4,14 +4,14 @@ import { startSimulatedCluster } from "../../src/sandbox/vault/simulated-cluster
 import type { SimulationOptions } from "../../src/sandbox/vault/state.ts";
 import { createRaftDiscovery } from "../../src/vault/discovery/raft.ts";
 import { manualWorld } from "../vault/discovery/world.ts";
-import { startPacedWatch, UNAUDITED } from "./paced-watch.ts";
+import { startCachedWatch, UNAUDITED } from "./cached-watch.ts";
 
 const BEATS = 40;
 
 async function start(simulation: Partial<SimulationOptions>, addresses: number) {
   const held = new AsyncDisposableStack();
   const vault = held.use(await startSimulatedCluster({ clock: systemClock, ...simulation }));
-  const watch = held.use(await startPacedWatch({ ...vault, nodes: vault.nodes.slice(0, addresses) }));
+  const watch = held.use(await startCachedWatch({ ...vault, nodes: vault.nodes.slice(0, addresses) }));
   const audited = async (work: () => Promise<unknown>): Promise<readonly string[]> => {
     const from = vault.calls.length;
     await work();

@@ -25,7 +25,7 @@ type Watched = {
 type Options = Pick<ServeOptions, "passthrough"> & { readonly intervalMs?: number };
 
 /** The exporter with its default collectors, a page and a gate, on a clock that moves only by `pass`. */
-export async function startPacedWatch({ nodes, rootToken, caFile }: Watched, options: Options = {}) {
+export async function startCachedWatch({ nodes, rootToken, caFile }: Watched, options: Options = {}) {
   const { intervalMs = INTERVAL_MS, passthrough } = options;
   let now = Date.now();
   let identity: ClusterIdentity | undefined;
