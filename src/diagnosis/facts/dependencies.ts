@@ -8,7 +8,7 @@ import { callBudget } from "../call-budget.ts";
 import { probeMount, isCoreMount, type MountFault } from "../clients/probe-mount.ts";
 import { stageOf, type Expiry } from "../clients/expiry.ts";
 import { readPkiMount, type PkiMount } from "../clients/pki.ts";
-import { dueTurns, NEW_ROTA, payFor, type Rota, type Turn } from "../clients/rota.ts";
+import { dueTurns, NEW_SCHEDULE, payFor, type ReadSchedule, type Turn } from "../clients/read-schedule.ts";
 import { readTokenExpiry } from "../clients/tokens.ts";
 import { defineFact, type FactReads } from "../fact.ts";
 import { viewOf } from "../lead.ts";
@@ -34,7 +34,7 @@ export type Dependency = {
 
 export type Dependencies = {
   readonly all: readonly Dependency[];
-  readonly rota: Rota;
+  readonly rota: ReadSchedule;
   /** When the mounts were listed, and `signal` at that time. */
   readonly listed: { readonly at: Timestamp; readonly signal: string };
   /** The leader and its number of mounts at the last poll. */
@@ -48,7 +48,10 @@ const SHARE = 0.4;
 const MINUTE_MS = 60_000;
 const EVERY_MS = { urgent: MINUTE_MS / 2, warned: 5 * MINUTE_MS, token: 10 * MINUTE_MS, usual: 60 * MINUTE_MS };
 
-/** What clients depend on. Its reads take turns (`rota.ts`), so most looks make no request. */
+/**
+ * The mounts and tokens that clients depend on. Their reads are spread out (`read-schedule.ts`), so most polls make no
+ * request.
+ */
 export const dependencies = defineFact<Dependencies>({
   policy: cachedMountTables.map(({ path }) => ({ path, capabilities: ["read"], isOptional: true })),
   native: [MOUNT_COUNT],
@@ -78,7 +81,7 @@ async function listFirst(reads: FactReads, node: Reader, call: CallOptions, sign
   const { at } = reads.observation;
   const all = await listMounts({ node, call }, undefined, at);
   const signal = await signalling;
-  return { all, rota: NEW_ROTA, listed: { at, signal }, signal };
+  return { all, rota: NEW_SCHEDULE, listed: { at, signal }, signal };
 }
 
 type ReadContext = { readonly node: Reader; readonly call: CallOptions };

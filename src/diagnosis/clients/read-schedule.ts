@@ -6,9 +6,9 @@ import type { Timestamp } from "../../lib/clock.ts";
  */
 
 /** The time from which the next turn of each kind may be taken. */
-export type Rota = { readonly routineAt: Timestamp; readonly urgentAt: Timestamp };
+export type ReadSchedule = { readonly routineAt: Timestamp; readonly urgentAt: Timestamp };
 
-export const NEW_ROTA: Rota = { routineAt: 0, urgentAt: 0 };
+export const NEW_SCHEDULE: ReadSchedule = { routineAt: 0, urgentAt: 0 };
 
 export type Turn = {
   /** Undefined for a first read, which does not wait for a turn. */
@@ -31,7 +31,12 @@ const MAX_PER_POLL = { first: 50, fresh: 3 };
 const FRESH_EVERY_MS = 2000;
 
 /** The reads that are due at this poll, in order. With `isFresh`, urgent reads ignore the schedule. */
-export function dueTurns<T extends Turn>(turns: readonly T[], rota: Rota, at: Timestamp, isFresh: boolean): T[] {
+export function dueTurns<T extends Turn>(
+  turns: readonly T[],
+  schedule: ReadSchedule,
+  at: Timestamp,
+  isFresh: boolean,
+): T[] {
   const ageOf = ({ lastAt = at }: T): number => Math.abs(at - lastAt);
   const overdue = turns
     .filter((turn) => ageOf(turn) >= (isFresh && turn.isUrgent ? FRESH_EVERY_MS : turn.everyMs))
@@ -39,15 +44,15 @@ export function dueTurns<T extends Turn>(turns: readonly T[], rota: Rota, at: Ti
   const isOpen = (from: Timestamp): boolean => at >= from || from - at > LONGEST_PAUSE_MS;
   const urgent = overdue
     .filter(({ isUrgent }) => isUrgent)
-    .slice(0, isFresh ? MAX_PER_POLL.fresh : Number(isOpen(rota.urgentAt)));
-  const routine = overdue.filter(({ isUrgent }) => !isUrgent).slice(0, Number(isOpen(rota.routineAt)));
+    .slice(0, isFresh ? MAX_PER_POLL.fresh : Number(isOpen(schedule.urgentAt)));
+  const routine = overdue.filter(({ isUrgent }) => !isUrgent).slice(0, Number(isOpen(schedule.routineAt)));
   const first = turns.filter(({ lastAt }) => lastAt === undefined).slice(0, MAX_PER_POLL.first);
   return [...urgent, ...routine, ...first];
 }
 
-export function payFor(rota: Rota, turn: Turn, requests: number, at: Timestamp): Rota {
-  if (turn.lastAt === undefined) return rota;
+export function payFor(schedule: ReadSchedule, turn: Turn, requests: number, at: Timestamp): ReadSchedule {
+  if (turn.lastAt === undefined) return schedule;
   return turn.isUrgent
-    ? { ...rota, urgentAt: at + requests * PAUSE_MS.urgent }
-    : { ...rota, routineAt: at + requests * PAUSE_MS.routine };
+    ? { ...schedule, urgentAt: at + requests * PAUSE_MS.urgent }
+    : { ...schedule, routineAt: at + requests * PAUSE_MS.routine };
 }
