@@ -1,5 +1,5 @@
 import type { CallOptions, VaultStream } from "../vault/call.ts";
-import type { Cue, Endpoint, StreamedEndpoint } from "../vault/endpoint.ts";
+import type { InvalidationKey, Endpoint, StreamedEndpoint } from "../vault/endpoint.ts";
 import { irrevocableLeases } from "../vault/endpoints/leases.ts";
 import { autopilotState, raftConfiguration } from "../vault/endpoints/raft.ts";
 import type { CachedResponse, CacheRequester, ResponseCache } from "../vault/response-cache.ts";
@@ -9,7 +9,7 @@ export type Pacing = {
   /** Without a cache, reads are shared only within the poll. */
   readonly cache: ResponseCache | undefined;
   readonly requester: CacheRequester;
-  readonly cueOf: (cue: Cue) => Promise<string | undefined>;
+  readonly readInvalidationKey: (invalidationKey: InvalidationKey) => Promise<string | undefined>;
   /** False until the nodes have named their storage. */
   readonly hasOtherStorage: () => boolean;
   /** Filled with the shared responses that this poll got, by `readName`. */
@@ -26,7 +26,7 @@ export function readName(node: string, { path }: Pick<StreamedEndpoint, "path">)
  */
 export function createCachedNode(
   node: VaultNode,
-  { cache, requester, cueOf, hasOtherStorage, got }: Pacing,
+  { cache, requester, readInvalidationKey, hasOtherStorage, got }: Pacing,
 ): VaultNode {
   const reads = new Map<string, Map<unknown, Promise<unknown>>>();
   const readCached = async <T>(
@@ -36,14 +36,17 @@ export function createCachedNode(
   ) => {
     if (cache === undefined || interval === undefined) return await read();
     const [key, what] = [JSON.stringify([node.name, request]), readName(node.name, request)];
-    const cue = interval.cue && cueOf(interval.cue);
+    const invalidationKey = interval.invalidationKey && readInvalidationKey(interval.invalidationKey);
     // A first read does not wait for it.
-    cue?.catch(() => undefined);
+    invalidationKey?.catch(() => undefined);
     const lasting = {
       intervals: interval.intervals,
       intervalsIfAbsent: hasOtherStorage() ? interval.intervalsWithoutRaft : undefined,
     };
-    const response = await cache.get({ ...lasting, key, path: request.path, what, cue, call, read }, requester);
+    const response = await cache.get(
+      { ...lasting, key, path: request.path, what, invalidationKey, call, read },
+      requester,
+    );
     got.set(what, response);
     return response.value;
   };

@@ -17,7 +17,7 @@ import { tokenLookupSelf } from "../vault/endpoints/tokens.ts";
 import type { CacheRequester, Reader } from "../vault/response-cache.ts";
 import type { VaultNode } from "../vault/node.ts";
 import type { CollectContext } from "./collector.ts";
-import { readCue, signalsOf } from "./cues.ts";
+import { readInvalidationKey, signalsOf } from "./invalidation-keys.ts";
 import { nativeSamples, samplesWithin } from "./native/samples.ts";
 import { createCachedNode, readName, type Pacing } from "./cached-node.ts";
 
@@ -46,7 +46,7 @@ export function createReads(cluster: VaultCluster, wanted: ReadOptions): Cluster
   const pacing: Pacing = {
     cache,
     requester,
-    cueOf: async (cue) => await readCue(cue, reads, names),
+    readInvalidationKey: async (invalidationKey) => await readInvalidationKey(invalidationKey, reads, names),
     hasOtherStorage: () => hasOtherStorage,
     got: new Map(),
   };

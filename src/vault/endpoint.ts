@@ -12,7 +12,7 @@ import type { VaultRequest } from "./call.ts";
  * What shows that a setting may have changed: autopilot's members, the licence in `sys/health`, or one of Vault's own
  * metrics, by its value or by which of its series grow.
  */
-export type Cue = "members" | "license" | { readonly metric: string; readonly by: "value" | "growth" };
+export type InvalidationKey = "members" | "license" | { readonly metric: string; readonly by: "value" | "growth" };
 
 /**
  * How long scrapes, pages and the bot share a response, in multiples of `exporter.readInterval`, unless its
@@ -21,8 +21,8 @@ export type Cue = "members" | "license" | { readonly metric: string; readonly by
  */
 export type ReadInterval = {
   readonly intervals: number;
-  readonly cue?: Cue;
-  /** For a `not-found` from a cluster whose storage is not raft. No cue changes that. */
+  readonly invalidationKey?: InvalidationKey;
+  /** For a `not-found` from a cluster whose storage is not raft. No invalidation key changes that. */
   readonly intervalsWithoutRaft?: number;
 };
 

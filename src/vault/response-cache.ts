@@ -17,10 +17,10 @@ type Question<T> = {
   /** For errors: `sys/audit on vault-0`. */
   readonly what: string;
   readonly intervals: number;
-  /** For a `not-found` that no cue can change. */
+  /** For a `not-found` that no invalidation key can change. */
   readonly intervalsIfAbsent?: number | undefined;
   /** The response is outdated when this changes. Without a result, it lasts one interval. */
-  readonly cue?: Promise<string | undefined> | undefined;
+  readonly invalidationKey?: Promise<string | undefined> | undefined;
   readonly call: CallOptions;
   readonly read: () => Promise<T>;
 };
@@ -44,7 +44,7 @@ export type ResponseCache = {
   readonly members: () => Promise<RaftConfiguration | undefined>;
 };
 
-type CacheEntry = Pick<Question<unknown>, "cue" | "path"> & {
+type CacheEntry = Pick<Question<unknown>, "invalidationKey" | "path"> & {
   readonly response: Promise<CachedResponse<unknown>>;
   readonly at: Timestamp;
   readonly scrapedAt: Timestamp | undefined;
@@ -65,13 +65,13 @@ export function createResponseCache(intervalMs: () => number): ResponseCache {
   const lastSignals = new Map<string, string>();
 
   const renew = async <T>(
-    { key, path, intervals, intervalsIfAbsent, cue, read }: Question<T>,
+    { key, path, intervals, intervalsIfAbsent, invalidationKey, read }: Question<T>,
     by: CacheRequester,
   ): Promise<CachedResponse<T>> => {
     const begunAt = by.clock.now();
     const response = read().then((value) => ({ value, by, tookMs: by.clock.now() - begunAt }));
     const scrapedAt = by.reader === "scrape" ? by.at : entries.get(key)?.scrapedAt;
-    const entry: CacheEntry = { response, at: by.at, scrapedAt, intervals, cue, path, checkedBy: by };
+    const entry: CacheEntry = { response, at: by.at, scrapedAt, intervals, invalidationKey, path, checkedBy: by };
     entries.set(key, entry);
     return await response.catch((error: unknown) => {
       const { reason } = toFailure(error);
@@ -82,11 +82,13 @@ export function createResponseCache(intervalMs: () => number): ResponseCache {
     });
   };
   const get = async <T>(question: Question<T>, requester: CacheRequester): Promise<CachedResponse<T>> => {
-    const { key, cue, call, what } = question;
+    const { key, invalidationKey, call, what } = question;
     const entry = entries.get(key);
     if (entry === undefined || isDue(entry, requester, intervalMs())) return await renew(question, requester);
-    if (cue !== undefined && entry.isAbsent !== true) {
-      const intervals = await withinCall(intervalsByCue(entry, cue), call, what).catch(() => undefined);
+    if (invalidationKey !== undefined && entry.isAbsent !== true) {
+      const intervals = await withinCall(intervalsByInvalidationKey(entry, invalidationKey), call, what).catch(
+        () => undefined,
+      );
       if (entries.get(key) !== entry) return await get(question, requester);
       if (intervals !== undefined && isDue({ ...entry, intervals }, requester, intervalMs()))
         return await renew(question, requester);
@@ -132,9 +134,15 @@ function isDue({ at, scrapedAt, intervals }: CacheEntry, requester: CacheRequest
   return since === undefined || requester.at - since >= (intervals + (waitsForScrape ? JITTER : -JITTER)) * intervalMs;
 }
 
-/** Throws if the cue has timed out. No time is left for another read then, so the answer keeps its pace. */
-async function intervalsByCue(entry: CacheEntry, cue: Promise<string | undefined>): Promise<number> {
-  const [before, now] = await Promise.all([entry.cue?.catch(() => undefined), cue]);
+/**
+ * Throws if reading the invalidation key has timed out. No time is left for another read then, so the response keeps
+ * its interval.
+ */
+async function intervalsByInvalidationKey(
+  entry: CacheEntry,
+  invalidationKey: Promise<string | undefined>,
+): Promise<number> {
+  const [before, now] = await Promise.all([entry.invalidationKey?.catch(() => undefined), invalidationKey]);
   if (before === undefined || now === undefined) return 1;
   return before === now ? entry.intervals : 0;
 }

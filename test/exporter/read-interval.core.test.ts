@@ -108,13 +108,13 @@ describe("a cached setting", () => {
     expect(vault.calls.filter(({ path }) => path === "sys/ha-status")).toHaveLength(1);
   });
 
-  it("is read at once when its cue changes", async () => {
+  it("is read at once when its invalidation key changes", async () => {
     await using world = await start();
     world.vault.setLeases({ total: 9, irrevocable: { database_1: 4 } });
     expect(valuesOf(await world.scrape(), "leases_irrevocable")).toEqual([4]);
   });
 
-  it("is read in each interval while its cue cannot be", async () => {
+  it("is read in each interval while its invalidation key cannot be", async () => {
     await using world = await start();
     world.vault.failEvery("sys/storage/raft/autopilot/state", "500");
     expect(await world.asked(world.scrape)).toContain("sys/storage/raft/configuration");

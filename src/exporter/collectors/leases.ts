@@ -21,7 +21,7 @@ const MAX_MOUNTS = 50;
 const NATIVE = {
   count: "expire_num_leases",
   byExpiration: "expire_leases_by_expiration",
-  cue: "expire_num_irrevocable_leases",
+  invalidationKey: "expire_num_irrevocable_leases",
 };
 
 const HORIZONS_MS = { "5m": 300_000, "1h": 3_600_000, "24h": 86_400_000 };

@@ -37,7 +37,7 @@ function keepsNothing({ file_path, path }: z.infer<typeof Options>): boolean {
 export const sysAudit: Endpoint<readonly AuditDevice[]> = {
   path: "sys/audit",
   token: "read",
-  interval: { ...READ_INTERVALS.rare, cue: { metric: "audit_*__log_request_count", by: "growth" } },
+  interval: { ...READ_INTERVALS.rare, invalidationKey: { metric: "audit_*__log_request_count", by: "growth" } },
   response: enveloped(
     z.record(z.string(), z.object({ type: z.string(), local: z.boolean().nullish(), options: Options.nullish() })),
   ).transform((devices) =>

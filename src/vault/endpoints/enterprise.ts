@@ -15,7 +15,7 @@ type LicenseTimes = Parsed<typeof LicenseTimes>;
 export const licenseStatus: Endpoint<LicenseTimes> = {
   path: "sys/license/status",
   token: "read",
-  interval: { ...READ_INTERVALS.setting, cue: "license" },
+  interval: { ...READ_INTERVALS.setting, invalidationKey: "license" },
   response: enveloped(z.object({ autoloaded: LicenseTimes })).transform(({ autoloaded }) => autoloaded),
 };
 

@@ -63,7 +63,7 @@ export const irrevocableLeases: Endpoint<IrrevocableLeases> = {
   path: "sys/leases/count",
   query: { type: "irrevocable" },
   token: "read",
-  interval: { ...READ_INTERVALS.rare, cue: { metric: "expire_num_irrevocable_leases", by: "value" } },
+  interval: { ...READ_INTERVALS.rare, invalidationKey: { metric: "expire_num_irrevocable_leases", by: "value" } },
   response: enveloped(IrrevocableLeases),
 };
 

@@ -19,7 +19,7 @@ export const rateLimitQuotas: Endpoint<readonly string[]> = {
   path: "sys/quotas/rate-limit",
   query: { list: "true" },
   token: "read",
-  interval: { ...READ_INTERVALS.setting, cue: { metric: "quota_rate_limit_violation", by: "growth" } },
+  interval: { ...READ_INTERVALS.setting, invalidationKey: { metric: "quota_rate_limit_violation", by: "growth" } },
   accept: [404],
   response: z.union([
     enveloped(z.object({ keys: z.array(z.string()) })).transform(({ keys }) => keys),

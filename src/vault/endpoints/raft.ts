@@ -38,7 +38,7 @@ export type RaftConfiguration = Parsed<typeof RaftConfiguration>;
 export const raftConfiguration: Endpoint<RaftConfiguration> = {
   path: "sys/storage/raft/configuration",
   token: "read",
-  interval: { ...READ_INTERVALS.rare, cue: "members", ...WITHOUT_RAFT },
+  interval: { ...READ_INTERVALS.rare, invalidationKey: "members", ...WITHOUT_RAFT },
   response: enveloped(z.object({ config: RaftConfiguration }).transform(({ config }) => config)),
 };
 

@@ -4,7 +4,7 @@ import type { NativeSample, Reads } from "../diagnosis/reads.ts";
 import type { Timestamp } from "../lib/clock.ts";
 import { toFailure } from "../lib/failure.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
-import type { Cue } from "../vault/endpoint.ts";
+import type { InvalidationKey } from "../vault/endpoint.ts";
 import { healthLicense } from "../vault/endpoints/enterprise.ts";
 import { fitsAny } from "./native/family-rules.ts";
 
@@ -22,21 +22,25 @@ export function signalsOf({ oneAddress }: VaultCluster, probes: readonly NodePro
 const SHARE = 0.4;
 
 /**
- * The present value of a cue, from what the look reads anyway: `names` are those that `native` returns. Undefined if
- * it cannot be had. Throws only `timeout`.
+ * The present value of an invalidation key, from what the poll reads anyway: `names` are those that `native` returns.
+ * Undefined if it cannot be had. Throws only `timeout`.
  */
-export async function readCue(cue: Cue, reads: Reads, names: readonly string[]): Promise<string | undefined> {
+export async function readInvalidationKey(
+  invalidationKey: InvalidationKey,
+  reads: Reads,
+  names: readonly string[],
+): Promise<string | undefined> {
   try {
-    if (cue === "members") {
+    if (invalidationKey === "members") {
       const { servers } = await (await reads.active()).autopilotState(callBudget(reads, SHARE));
       return inOrder(servers.map(({ id, address, status }) => [id, address, status]));
     }
-    if (cue === "license")
+    if (invalidationKey === "license")
       return JSON.stringify(await (await reads.active()).read(healthLicense, callBudget(reads, SHARE)));
-    if (!names.includes(cue.metric)) return undefined;
-    const fits = fitsAny([cue.metric]);
+    if (!names.includes(invalidationKey.metric)) return undefined;
+    const fits = fitsAny([invalidationKey.metric]);
     const samples = (await reads.native()).filter(({ name }) => fits(name));
-    if (cue.by === "growth") return await growingSeries(cue.metric, samples, reads);
+    if (invalidationKey.by === "growth") return await growingSeries(invalidationKey.metric, samples, reads);
     return inOrder(samples.map(({ value }) => value));
   } catch (error) {
     if (toFailure(error).reason === "timeout") throw error;
