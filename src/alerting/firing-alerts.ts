@@ -20,7 +20,7 @@ export type FiringAlert = {
   /** Its label of that name. */
   readonly runbook?: string | undefined;
   readonly since: Timestamp;
-  /** It is or was under a silence, so it may have ended without a notification. */
+  /** It is or was silenced, so it may have resolved without a notification. */
   readonly mayHaveEnded: boolean;
   /** The matching runbook, with inputs from the alert's labels. */
   readonly answer: { readonly runbook: string; readonly inputs: Readonly<Record<string, string>> } | undefined;

@@ -51,7 +51,7 @@ type TerminalDiagnosis = {
   readonly readAnew: PollCluster;
 };
 
-/** Gives each call 3 s, so that a node behind a slow link does not count as silent. */
+/** Gives each call 3 s, so that a node behind a slow link does not count as unreachable. */
 const TERMINAL_POLL_TIMEOUT_MS = 5500;
 
 /**

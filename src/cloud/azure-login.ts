@@ -105,7 +105,7 @@ async function ownConnections({ proxies }: EntraLoginOptions, limits: CloudLimit
           name: "sealwatchConnections",
           sendRequest: async (request, next) => {
             if (request.url.startsWith("https:")) request.agent = httpsAgent;
-            request.timeout ||= limits.silenceMs;
+            request.timeout ||= limits.idleTimeoutMs;
             return await next(request);
           },
         },

@@ -111,14 +111,15 @@ const ADVICE = {
 };
 
 /** Only this transport limits the time between two bytes. */
-const SILENCE: ReadonlySet<string> = new Set(["UND_ERR_HEADERS_TIMEOUT", "UND_ERR_BODY_TIMEOUT"]);
+const IDLE_TIMEOUT_CODES: ReadonlySet<string> = new Set(["UND_ERR_HEADERS_TIMEOUT", "UND_ERR_BODY_TIMEOUT"]);
 
 /** Undefined if it was not the connection that failed. */
 export function verdictOnConnection(error: unknown, own: ConnectionHints["advice"] = {}): Verdict | undefined {
   // An SDK may give its wrapper a code of its own.
   const code = causesOf(error).map(errorCode).findLast(Boolean) ?? "";
   const { cause, why, advice } = explainConnection({ code }, { advice: { ...ADVICE, ...own } });
-  if (cause === "timeout" || SILENCE.has(code)) return ["timeout", "the server did not answer in time", NETWORK];
+  if (cause === "timeout" || IDLE_TIMEOUT_CODES.has(code))
+    return ["timeout", "the server did not answer in time", NETWORK];
   const isSystems = /^(?:E[A-Z]+|ERR_(?:SSL|TLS)_[A-Z0-9_]+)$/u.test(code);
   return cause !== "unknown" || isSystems ? ["unreachable", why, advice] : undefined;
 }

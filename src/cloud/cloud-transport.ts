@@ -10,7 +10,7 @@ import { ExplainedError, mayPass, Refusal, WRONG_SERVER } from "./cloud-failure.
 export type CloudLimits = {
   readonly connectMs: number;
   /** Longest wait for a login, for the response headers, and between two chunks in either direction. */
-  readonly silenceMs: number;
+  readonly idleTimeoutMs: number;
   readonly attempts: number;
   /** The pause before the second attempt. It doubles with each further one. */
   readonly pauseMs: number;
@@ -24,7 +24,7 @@ export type CloudLimits = {
 
 export const CLOUD_LIMITS: CloudLimits = {
   connectMs: 5000,
-  silenceMs: 15_000,
+  idleTimeoutMs: 15_000,
   attempts: 3,
   pauseMs: 500,
   pages: 1000,
@@ -43,7 +43,7 @@ export type CloudRequest = {
   /** The status 401 is an expected response, which says how to log in. */
   readonly expectsChallenge?: boolean;
   /** Replaces the limit, for a call during which the server works. */
-  readonly silenceMs?: number | undefined;
+  readonly idleTimeoutMs?: number | undefined;
 };
 
 export type CloudResponse = {
@@ -65,7 +65,7 @@ type TransportOptions = {
 };
 
 /**
- * Carries the requests of Google's and Azure's SDKs. Their own transports have no limit on silence or size and read the
+ * Sends the requests of Google's and Azure's SDKs. Their own transports have no limit on idle time or size and read the
  * proxy variables in their own ways, and Google's cannot be aborted. Every request must be safe to repeat.
  */
 export function createTransport(options: TransportOptions): Send {
@@ -90,7 +90,7 @@ export function createTransport(options: TransportOptions): Send {
 export const RESUME_INCOMPLETE = 308;
 
 async function exchange(pool: Dispatcher, request: CloudRequest, options: TransportOptions): Promise<CloudResponse> {
-  const { method, body, signal, silenceMs = options.limits.silenceMs } = request;
+  const { method, body, signal, idleTimeoutMs = options.limits.idleTimeoutMs } = request;
   const { origin, pathname, search } = new URL(request.url);
   const isBytes = body instanceof Uint8Array;
   const response = await pool.request({
@@ -101,8 +101,8 @@ async function exchange(pool: Dispatcher, request: CloudRequest, options: Transp
     // Undici takes any iterable, though its types do not say so.
     body: isBytes ? (slicesOf(body) as unknown as Readable) : (body ?? null),
     signal,
-    headersTimeout: silenceMs,
-    bodyTimeout: silenceMs,
+    headersTimeout: idleTimeoutMs,
+    bodyTimeout: idleTimeoutMs,
   });
   // Its reader still gets the error. Without a listener, one that comes before the reader would end the process.
   response.body.on("error", () => {});
@@ -125,7 +125,7 @@ function isRangeRequest({ headers }: CloudRequest): boolean {
 
 const SLICE_BYTES = 64 * 1024;
 
-/** Each slice that leaves starts the limit on silence again, so a slow line is not taken for a dead one. */
+/** Each slice that is sent restarts the idle timeout, so a slow connection is not taken for a dead one. */
 function* slicesOf(bytes: Uint8Array): Generator<Uint8Array> {
   for (let at = 0; at < bytes.length; at += SLICE_BYTES) yield bytes.subarray(at, at + SLICE_BYTES);
 }
@@ -146,7 +146,7 @@ async function readText(body: AsyncIterable<Buffer>, maxBytes: number): Promise<
 
 /** The SDKs' logins have no time limit, and not all of them can be aborted. */
 export async function awaitLogin<T>(login: Promise<T>, limits: CloudLimits, signal: AbortSignal): Promise<T> {
-  const late = AbortSignal.timeout(limits.silenceMs);
+  const late = AbortSignal.timeout(limits.idleTimeoutMs);
   try {
     return await abortable(login, AbortSignal.any([signal, late]));
   } catch (error) {

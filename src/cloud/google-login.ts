@@ -56,7 +56,7 @@ async function openClient(
   const { createFetch } = await import("../lib/wire/dispatcher.ts");
   const carry = createFetch({ connectMs: limits.connectMs, proxies });
   const send: Fetch = async (url, init) =>
-    await carry(url, { ...init, redirect: "manual", signal: AbortSignal.timeout(limits.silenceMs) });
+    await carry(url, { ...init, redirect: "manual", signal: AbortSignal.timeout(limits.idleTimeoutMs) });
   try {
     if (json !== undefined) return await clientOfFile(json, send);
     return await new GoogleAuth({ scopes: SCOPES, projectId: ANY_PROJECT, clientOptions: through(send) }).getClient();

@@ -17,8 +17,10 @@ export function withFlaw(
   flaw: Flaw,
   at: Timestamp,
 ): readonly { readonly name: string; readonly certificate: ListenerCertificate }[] {
-  return nodes.flatMap(({ name, kin, certificate }) =>
-    kin !== "stranger" && certificate !== undefined && flawOf(certificate, at) === flaw ? [{ name, certificate }] : [],
+  return nodes.flatMap(({ name, membership, certificate }) =>
+    membership !== "stranger" && certificate !== undefined && flawOf(certificate, at) === flaw
+      ? [{ name, certificate }]
+      : [],
   );
 }
 

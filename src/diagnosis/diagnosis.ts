@@ -222,7 +222,7 @@ function notRead(message: string): Failure {
 }
 
 function isOnDrSecondary({ nodes }: Observation): boolean {
-  return nodes.some(({ kin, status }) => kin === "ours" && isDrSecondary(status?.health));
+  return nodes.some(({ membership, status }) => membership === "ours" && isDrSecondary(status?.health));
 }
 
 /** The products are told apart by the keys in their `sys/health`. */
@@ -257,7 +257,7 @@ function valuesToRemember(facts: Seen["facts"]): Seen["last"] {
  */
 async function rememberIdentity(reads: Reads, { nodes }: Observation): Promise<void> {
   const { cluster } = reads;
-  const ours = nodes.filter(({ kin }) => kin === "ours").length;
+  const ours = nodes.filter(({ membership }) => membership === "ours").length;
   try {
     if (ours < quorum(nodes.length) || cluster.knownIdentity() !== undefined) return;
     await cluster.identity(callBudget(reads, 0.4));

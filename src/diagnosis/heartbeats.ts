@@ -43,7 +43,7 @@ type Named = Extract<Lead, { readonly by: "others" }>;
 
 /** A leader without free file descriptors accepts no connection, and goes on serving those of its standbys. */
 async function probeThroughStandbys(reads: Reads, { nodes }: Observation, lead: Named): Promise<Lead> {
-  const standbys = lead.naming.filter((name) => viewOf(nodes, name)?.kin === "ours");
+  const standbys = lead.naming.filter((name) => viewOf(nodes, name)?.membership === "ours");
   const probe = async (name: string): Promise<Named["throughStandby"]> => {
     const standby = reads.cluster.node(name);
     const result = await probeThrough(reads, standby);

@@ -25,8 +25,8 @@ export type Lead =
       readonly naming: readonly string[];
       readonly hearing: readonly string[];
       /**
-       * Set if it is silent to us, but not through a standby. `answers`: its API refused a request without a token.
-       * `serves`: it also checked, audited and served a read.
+       * Set if it is unresponsive to us, but not through a standby. `answers`: its API refused a request without a
+       * token. `serves`: it also checked, audited and served a read.
        */
       readonly throughStandby?: "answers" | "serves";
     }
@@ -38,7 +38,7 @@ const MAX_HEARTBEAT_AGE_MS = 10_000;
 
 /** Nodes of other clusters are ignored. */
 export function findLead(nodes: readonly NodeView[], entry?: Observation["entry"]): Lead {
-  const own = nodes.filter(({ kin }) => kin !== "stranger");
+  const own = nodes.filter(({ membership }) => membership !== "stranger");
   const [leader, ...others] = rankLeaders(own.map(leaderResponsesOf));
   const rivals = others.map(({ node }) => node.name);
   if (leader !== undefined) return { by: "itself", node: leader.node.name, since: leadsSince(leader), rivals };

@@ -13,7 +13,7 @@ import type { NodeProbe, Refusal } from "./probe-nodes.ts";
  * Which cluster a node belongs to, by the cluster id that it reports. `stranger`: another cluster. `unsaid`: it reports
  * no id, as when it is sealed. `disputed`: the nodes report different ids, and nothing shows which is ours.
  */
-type Kin = "ours" | "stranger" | "disputed" | "unsaid";
+type ClusterMembership = "ours" | "stranger" | "disputed" | "unsaid";
 
 /** What a node says about itself. `health`, `seal` and `leader` are undefined if that request failed. */
 export type NodeStatus = {
@@ -32,7 +32,7 @@ export type NodeStatus = {
  * - `unreached`: no connection could be made. The machine or the network may be down.
  * - `refuses-us`: a certificate, a rate limit or a proxy keeps us out. That says nothing about the cluster.
  */
-export type Silence = "silent" | "closed" | "unreached" | "refuses-us";
+export type ConnectionFailure = "silent" | "closed" | "unreached" | "refuses-us";
 
 /** One node at one poll. Only a node that responds has a status. */
 export type NodeView = {
@@ -40,7 +40,7 @@ export type NodeView = {
   readonly address: string;
   readonly raftNodeId: string;
   readonly pod?: string | undefined;
-  readonly kin: Kin;
+  readonly membership: ClusterMembership;
   readonly certificate: ListenerCertificate | undefined;
   /** Its clock's offset from ours; undefined if it did not report its time. */
   readonly clockSkewSeconds: number | undefined;
@@ -48,7 +48,7 @@ export type NodeView = {
 } & (
   | { readonly contact: "answers"; readonly status: NodeStatus }
   | {
-      readonly contact: Silence;
+      readonly contact: ConnectionFailure;
       readonly status?: never;
       readonly why: Failure;
       /** It reports its raft index but not its health, as OpenBao does during a seal migration. */
@@ -77,11 +77,11 @@ export function viewCluster(
   probes: readonly NodeProbe[],
   at: Timestamp,
 ): Observation {
-  const kinOf = createMembershipResolver(cluster, probes);
+  const membershipOf = createMembershipResolver(cluster, probes);
   return {
     cluster: cluster.name,
     at,
-    nodes: probes.map((probe) => viewNode(probe, kinOf(probe))),
+    nodes: probes.map((probe) => viewNode(probe, membershipOf(probe))),
     expectedNodes: cluster.expectedNodes,
     formerId: formerClusterId(cluster.knownIdentity, probes.map(claimOf)),
     ...viewPlacement(cluster),
@@ -106,7 +106,7 @@ export function viewPlacement({
 export function createMembershipResolver(
   cluster: Pick<VaultCluster, "knownIdentity">,
   probes: readonly NodeProbe[],
-): (probe: NodeProbe) => Kin {
+): (probe: NodeProbe) => ClusterMembership {
   const claims = probes.map(claimOf);
   const ours = ourClusterId(cluster.knownIdentity, claims);
   const disputed = isDisputed(claims, ours);
@@ -122,17 +122,26 @@ export function claimOf({ health, seal }: Pick<NodeProbe, "health" | "seal">): s
 }
 
 /** A node's own status, or why it did not respond. */
-export function viewNode(probe: NodeProbe, kin: Kin): NodeView {
+export function viewNode(probe: NodeProbe, membership: ClusterMembership): NodeView {
   const { node, listener, clockSkewSeconds, refusals } = probe;
   const { name, address, raftNodeId, pod } = node;
-  const seen = { name, address, raftNodeId, pod, kin, certificate: listener?.certificate, clockSkewSeconds, refusals };
+  const seen = {
+    name,
+    address,
+    raftNodeId,
+    pod,
+    membership,
+    certificate: listener?.certificate,
+    clockSkewSeconds,
+    refusals,
+  };
   const status = statusOf(probe);
   if (status !== undefined) return { ...seen, contact: "answers", status };
   const why = refusals[0] ?? { reason: "unreachable", retryable: true, message: `${name} was not asked` };
-  const silent = { ...seen, contact: silenceOf(probe), why };
-  if (why.reason !== "server-error") return silent;
-  if (probe.leader?.raftAppliedIndex !== undefined) return { ...silent, followsRaft: true };
-  return refusals.some(({ reason }) => reason === "sealed") ? { ...silent, sealedItself: true } : silent;
+  const failed = { ...seen, contact: connectionFailureOf(probe), why };
+  if (why.reason !== "server-error") return failed;
+  if (probe.leader?.raftAppliedIndex !== undefined) return { ...failed, followsRaft: true };
+  return refusals.some(({ reason }) => reason === "sealed") ? { ...failed, sealedItself: true } : failed;
 }
 
 function statusOf(probe: NodeProbe): NodeStatus | undefined {
@@ -147,7 +156,7 @@ function statusOf(probe: NodeProbe): NodeStatus | undefined {
   return { state: isRemoved ? "removed" : state, version, health, seal, leader };
 }
 
-function silenceOf({ listener, refusals }: NodeProbe): Silence {
+function connectionFailureOf({ listener, refusals }: NodeProbe): ConnectionFailure {
   const [first] = refusals;
   if (listener?.refused === true) return "closed";
   if (first?.obstacle !== undefined && first.obstacle !== "own-side") return "refuses-us";
@@ -186,6 +195,8 @@ function masked({ node, requestedAt }: NodeProbe, failure: Failure): NodeProbe {
 
 /** The storage type, if a node says it. */
 export function storageOf(nodes: readonly NodeView[]): string | undefined {
-  const types = nodes.flatMap(({ kin, status }) => (kin === "stranger" ? [] : (status?.seal?.storageType ?? [])));
+  const types = nodes.flatMap(({ membership, status }) =>
+    membership === "stranger" ? [] : (status?.seal?.storageType ?? []),
+  );
   return types.find((type) => type !== "");
 }

@@ -26,8 +26,8 @@ export async function pollUntilDecided(
 }
 
 /**
- * An election briefly looks like an outage, so a sudden critical problem is checked again. Not if a node is silent: the
- * second look would wait for it as long as the first.
+ * An election briefly looks like an outage, so a sudden critical problem is checked again. Not if a node is
+ * unresponsive: the second poll would wait for it as long as the first.
  */
 function needsSecondPoll({ problems, unknown, nodes }: Evaluation): boolean {
   const isQuick = nodes.every(({ contact }) => contact !== "silent" && contact !== "unreached");

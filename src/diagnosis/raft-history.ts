@@ -112,7 +112,7 @@ export function findNonMembers(
   known: readonly NonMember[],
 ): readonly string[] {
   if (members.length === 0) return [];
-  const active = nodes.find(({ kin, status }) => kin !== "stranger" && status?.state === "active")?.name;
+  const active = nodes.find(({ membership, status }) => membership !== "stranger" && status?.state === "active")?.name;
   const listed = members.map(({ node, leader }) => node ?? (leader ? active : undefined));
   const candidates = listed.includes(undefined)
     ? known.filter(({ name }) => viewOf(nodes, name)?.status?.leader === undefined)

@@ -55,7 +55,7 @@ function findFormerMemberLeading(
   if (lead.by !== "itself" || last === undefined) return undefined;
   const former = nonMembers.find(({ name }) => name === lead.node || lead.rivals.includes(name));
   const leader = former && viewOf(nodes, former.name);
-  if (leader?.kin !== "ours") return undefined;
+  if (leader?.membership !== "ours") return undefined;
   const holders = [...new Set([last, ...members].map(({ name }) => name))];
   const isBehind = newestIndex(leader) < last.index;
   const isSudden = at - (seen.last.raftHistory?.at ?? 0) < REJOIN_MS && "value" in seen.facts.members;
@@ -75,7 +75,7 @@ function findFormerMemberLeading(
 function findNodeAheadOfQuorum({ lead, nodes, at, facts }: Observation): Rollback | undefined {
   const leader = soleLeader({ lead, nodes });
   if (leader === undefined) return undefined;
-  const ours = nodes.filter(({ kin }) => kin === "ours");
+  const ours = nodes.filter(({ membership }) => membership === "ours");
   const followers = ours.filter((node) => follows(node, leader));
   const voters = "value" in facts.members ? facts.members.value.filter(({ voter }) => voter) : nodes;
   const newest = Math.max(...followers.map(newestIndex));

@@ -9,7 +9,7 @@ import { isLed } from "./lead.ts";
 import type { NodeState } from "./node-state.ts";
 import { objectToOldData } from "./old-data.ts";
 import { ON_PURPOSE, upgradeSentence } from "./on-purpose.ts";
-import type { NodeView, Silence, NodeStatus } from "./observation.ts";
+import type { NodeView, ConnectionFailure, NodeStatus } from "./observation.ts";
 import { REMEDY_LABELS } from "./problem.ts";
 import { PROBLEMS } from "./problems/index.ts";
 import { bansOf, listProhibitions, prohibitions, type Prohibition } from "./prohibitions.ts";
@@ -71,7 +71,7 @@ export type NodeStatusView = {
   readonly address: string;
   readonly state: NodeState;
   /** Why it is `unreachable`. */
-  readonly contact?: Silence;
+  readonly contact?: ConnectionFailure;
   /** The state as people read it. */
   readonly word: string;
   /** Empty if the node hides it or does not respond. */
@@ -211,14 +211,14 @@ function buildProblemView(problem: FoundProblem, at: Timestamp): ProblemView {
   return { ...view, ...marked, age: problemAge(problem, at), advice: problemAdvice(problem) };
 }
 
-const CONTACT_LABELS: Readonly<Record<Silence, string>> = {
+const CONTACT_LABELS: Readonly<Record<ConnectionFailure, string>> = {
   silent: "timed out",
   closed: "not running",
   unreached: "unreachable",
   "refuses-us": "request failed",
 };
 
-function buildNodeView({ name, address, kin, ...view }: NodeView): NodeStatusView {
+function buildNodeView({ name, address, membership, ...view }: NodeView): NodeStatusView {
   const { contact } = view;
   if (contact !== "answers")
     return {
@@ -232,7 +232,7 @@ function buildNodeView({ name, address, kin, ...view }: NodeView): NodeStatusVie
     };
   const { status } = view;
   const { state } = status;
-  const detail = kin === "stranger" ? "belongs to another cluster" : detailOf(status);
+  const detail = membership === "stranger" ? "belongs to another cluster" : detailOf(status);
   return { name, address, state, word: state, version: status.version, detail };
 }
 

@@ -63,8 +63,8 @@ export function withWorkingStorage(seen: Seen): readonly NodeView[] {
   );
 }
 
-function usesStorage({ kin, contact, status }: NodeView): boolean {
-  return kin !== "stranger" && contact !== "closed" && contact !== "unreached" && status?.state !== "sealed";
+function usesStorage({ membership, contact, status }: NodeView): boolean {
+  return membership !== "stranger" && contact !== "closed" && contact !== "unreached" && status?.state !== "sealed";
 }
 
 function waits({ refusals }: NodeView): boolean {

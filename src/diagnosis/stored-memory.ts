@@ -116,7 +116,7 @@ const Stored = z.object({
 });
 
 /** Fields of a load balancer's `NodeView` that have another name in the store. */
-const TO_STORED: ReadonlyMap<string, string> = new Map(Object.entries({ status: "word" }));
+const TO_STORED: ReadonlyMap<string, string> = new Map(Object.entries({ status: "word", membership: "kin" }));
 const FROM_STORED: ReadonlyMap<string, string> = new Map([...TO_STORED].map(([field, stored]) => [stored, field]));
 
 function renameBalancerFields(memory: Memory, names: ReadonlyMap<string, string>): Memory {

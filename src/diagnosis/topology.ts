@@ -123,7 +123,7 @@ const HEALTH: Partial<Record<Seat["state"], MemberHealth>> = { unsealed: "health
 
 function seatState(node: NodeView | undefined): Seat["state"] {
   if (node === undefined) return "unreachable";
-  if (node.kin === "stranger") return "foreign";
+  if (node.membership === "stranger") return "foreign";
   if (node.contact === "closed") return "stopped";
   if (node.contact !== "answers") return node.followsRaft === true ? "unsealed" : "unreachable";
   return withoutRole(node.status.state);

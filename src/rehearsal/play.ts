@@ -35,7 +35,7 @@ export type Performance = {
 };
 
 /** A run without an event for this long is taken to be stuck for good. */
-const MAX_SILENCE_MS = 2 * 3_600_000;
+const MAX_IDLE_MS = 2 * 3_600_000;
 /** The time between a crash and the start of the next instance. */
 const RESTART_MS = 1000;
 /** A play takes a few hundred turns; this many mean an endless loop. */
@@ -107,7 +107,7 @@ class Play {
       if (acted.did === "problem") return void this.#problems.push(acted.why);
       if (acted.did === "ended") this.#left = true;
       if (acted.did !== "nothing") continue;
-      if (this.#stage.time.clock.now() - lastOf(this.#stage) > MAX_SILENCE_MS || !this.#stage.time.jump())
+      if (this.#stage.time.clock.now() - lastOf(this.#stage) > MAX_IDLE_MS || !this.#stage.time.jump())
         return void this.#problems.push(`${standing(run)}; nothing happened for two hours`);
     }
   }

@@ -41,7 +41,7 @@ export type SlackObserver = {
   readonly heard: () => void;
 };
 
-export const silentObserver: SlackObserver = {
+export const noopObserver: SlackObserver = {
   acked: () => {},
   refused: () => {},
   called: () => {},

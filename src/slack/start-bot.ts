@@ -9,7 +9,7 @@ import { approversOf } from "./approvers.ts";
 import type { Bot, SlackBotConfig, SlackBotOptions } from "./bot.ts";
 import { createHomeKeeper, keepHome } from "./home/keep-home.ts";
 import { listen } from "./interactions.ts";
-import { silentObserver, type SlackObserver, type SlackRefusal } from "./observer.ts";
+import { noopObserver, type SlackObserver, type SlackRefusal } from "./observer.ts";
 import { createAttachments } from "./publish/attachments.ts";
 import { createOutgoing } from "./publish/create-outgoing.ts";
 import { createPublisher, type Publisher, type PublisherStatus } from "./publish/publisher.ts";
@@ -102,7 +102,7 @@ export async function startSlackBot(options: SlackBotOptions): Promise<SlackBot>
 }
 
 function createBot(options: SlackBotOptions): Bot {
-  const { config, logger = silentLogger, observer = silentObserver, clock } = options;
+  const { config, logger = silentLogger, observer = noopObserver, clock } = options;
   const { channel } = config;
   return {
     channelOf: () => channel,

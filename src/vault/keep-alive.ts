@@ -12,7 +12,7 @@ const LIFE_MS = 600_000;
 const PROBE_MS = 300;
 
 /** How long a status request may go unanswered before a new connection is tried beside the old one. */
-const SILENCE_MS = 500;
+const HEDGE_AFTER_MS = 500;
 
 const NO_RESPONSE_REASONS = ["unreachable", "timeout", "aborted"];
 
@@ -97,12 +97,12 @@ type Attempt = Time & {
 async function sendOnOld<T>(send: Send<T>, attempt: Attempt): Promise<T> {
   const { vaultRequest, old, brief, retire, clock, timers } = attempt;
   const { timeoutMs } = vaultRequest;
-  // A read without a token is quick and cheap, so its silence is suspect and a second one does no harm.
+  // A read without a token is quick and cheap, so a delay is suspect and a second one does no harm.
   const isStatus = vaultRequest.token === "none";
   const begunAt = clock.now();
   const first = send(old, {});
   const ended = outcomeOf(first);
-  const patience = isStatus ? { timeoutMs: Math.min(SILENCE_MS, (timeoutMs ?? Infinity) / 2) } : {};
+  const patience = isStatus ? { timeoutMs: Math.min(HEDGE_AFTER_MS, (timeoutMs ?? Infinity) / 2) } : {};
   const outcome = await withinCall(ended, patience, vaultRequest.path, timers).catch(() => undefined);
   if (outcome === "timeout") retire();
   if (outcome !== undefined && outcome !== "unreachable") return await first;

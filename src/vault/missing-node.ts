@@ -14,7 +14,7 @@ export function createMissingTransport(
     isQuery,
   }: Partial<VaultRequest> & { readonly path: string }): Promise<never> => {
     const call = { method, path, nodeName: name, address, ...(isQuery === undefined ? {} : { isQuery }) };
-    // The node may be back and well, so this must not count as its silence.
+    // The node may be back and healthy, so this must not count as a failure of the node.
     const unknown = {
       why: "its address is not known, because discovery fails",
       advice: "see the reason in sealwatch's log",

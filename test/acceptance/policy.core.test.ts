@@ -80,7 +80,7 @@ describeWith(["openbao", "openssl"], "the policy that sealwatch prints", () => {
       if (complaints.length > 0) throw new Error(complaints.join("\n"));
       return true;
     });
-    const silent: string[] = [];
+    const unreported: string[] = [];
     for (const missing of lines) {
       const rest = lines.filter((line) => line !== missing);
       // A response that came too late says nothing about the policy.
@@ -90,9 +90,9 @@ describeWith(["openbao", "openssl"], "the policy that sealwatch prints", () => {
       });
       const unnamed = complaints.filter((complaint) => !standsFor(missing).test(complaint));
       expect({ missing, unnamed }).toEqual({ missing, unnamed: [] });
-      if (complaints.length === 0) silent.push(missing);
+      if (complaints.length === 0) unreported.push(missing);
     }
-    expect(silent).toEqual([]);
+    expect(unreported).toEqual([]);
   });
 
   it("is not needed to start: without any token the sealed-node runbook and the token-free metrics work", async () => {

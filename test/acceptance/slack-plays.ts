@@ -133,9 +133,11 @@ export const PLAYS: readonly Play[] = [
     members: 4,
     breakIt: async ({ cluster, app }) => {
       await cluster.stop("vault-3");
-      const silence = /^sealwatch_raft_peer_last_contact_seconds\S+"vault-3"\S+ \d\d/mu;
+      const lostContact = /^sealwatch_raft_peer_last_contact_seconds\S+"vault-3"\S+ \d\d/mu;
       const scrape = async (): Promise<string> => await (await fetch(`${app.address}/metrics`)).text();
-      await waitFor("ten seconds of silence", async () => silence.test(await scrape()) || undefined, { everyMs: 1000 });
+      await waitFor("ten seconds of silence", async () => lostContact.test(await scrape()) || undefined, {
+        everyMs: 1000,
+      });
     },
   },
   {

@@ -92,8 +92,8 @@ describe.each(REQUESTS)("a client's $name", ({ ask: request }) => {
   });
 
   it("ends when its signal ends, before and while it waits", async () => {
-    const [silent] = faults;
-    await using server = await (silent as (typeof faults)[number]).start();
+    const [unresponsive] = faults;
+    await using server = await (unresponsive as (typeof faults)[number]).start();
     expect(await failureOf(request(clientOf(server.address), AbortSignal.abort()))).toMatchObject({
       reason: "aborted",
     });

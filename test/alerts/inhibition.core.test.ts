@@ -183,8 +183,8 @@ describeWith(["alertmanager"], "the inhibitions of alertmanager.example.yaml", (
       inhibit_rules: readonly unknown[];
     };
     // Nothing is sent within the hour: the states say enough.
-    const silent = { webhookUrl: "http://127.0.0.1:1/", groupWait: "1h", resolveTimeout: "1h" };
-    const options = { directory, ...silent, groupBy: ["vault_cluster"], inhibitRules };
+    const noNotifications = { webhookUrl: "http://127.0.0.1:1/", groupWait: "1h", resolveTimeout: "1h" };
+    const options = { directory, ...noNotifications, groupBy: ["vault_cluster"], inhibitRules };
     alertmanager = resources.use(await startAlertmanager(options));
     const alerts = CASES.flatMap(({ name, sent, inhibited }) =>
       [...sent, ...inhibited].map((written) => ({ labels: labelsOf(written, name) })),

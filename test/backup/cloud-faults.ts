@@ -30,7 +30,7 @@ export type Cloud = {
 };
 
 const LARGE = noise(3 * PART_BYTES + 1000);
-const IMPATIENT = { limits: { ...QUICK, silenceMs: 500, attempts: 1 } };
+const IMPATIENT = { limits: { ...QUICK, idleTimeoutMs: 500, attempts: 1 } };
 
 const isPart = ({ body }: Seen): boolean => body.length >= PART_BYTES;
 const isSecondPart = ({ body }: Seen): boolean => body.equals(LARGE.subarray(PART_BYTES, 2 * PART_BYTES));
@@ -88,7 +88,7 @@ function midUpload(open: () => Promise<Cloud>): void {
     expect(await keysOf(cloud.at(cloud.endpoint))).toEqual([]);
   });
 
-  it("keeps nothing when the server falls silent", async () => {
+  it("keeps nothing when the server stops responding", async () => {
     const cloud = await open();
     await using relay = await serveRelay(cloud.endpoint, (request) => (isSecondPart(request) ? "done" : "pass"));
 
@@ -107,7 +107,7 @@ function midUpload(open: () => Promise<Cloud>): void {
       stop.abort();
       return "done";
     });
-    const patient = cloud.at(relay.endpoint, { limits: { ...QUICK, silenceMs: 3_600_000 } });
+    const patient = cloud.at(relay.endpoint, { limits: { ...QUICK, idleTimeoutMs: 3_600_000 } });
 
     expect(await failureOf(writeLarge(patient, stop))).toMatchObject({ reason: "aborted" });
 
@@ -290,7 +290,7 @@ function misbehaving(open: () => Promise<Cloud>): void {
       begins((response) => response.on("close", closed.resolve)),
     );
     const stop = new AbortController();
-    const patient = cloud.at(relay.endpoint, { limits: { ...QUICK, silenceMs: 3_600_000 } });
+    const patient = cloud.at(relay.endpoint, { limits: { ...QUICK, idleTimeoutMs: 3_600_000 } });
     const pieces = patient.read("a.snap", stop)[Symbol.asyncIterator]();
     await pieces.next();
 

@@ -7,7 +7,7 @@ import { Secret } from "../../src/lib/secret.ts";
  * Lists the bucket at the endpoint of the first argument and prints what came of it, as a process of its own: inside Jest, Node's errors are
  * of another realm, and the SDK drops the codes of what it does not take for an error.
  */
-const limits: Partial<S3Limits> = { connectMs: 1000, silenceMs: 1000, attempts: 1, pages: 3, bodyBytes: 100_000 };
+const limits: Partial<S3Limits> = { connectMs: 1000, idleTimeoutMs: 1000, attempts: 1, pages: 3, bodyBytes: 100_000 };
 const destination = createS3Destination({
   name: "s3",
   bucket: "backups",

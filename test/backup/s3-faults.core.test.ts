@@ -17,7 +17,7 @@ import { errorBody, serveHttp, serveRaw, serveTls, type FaultServer } from "./fa
 const LISTER = fileURLToPath(new URL("list-bucket.ts", import.meta.url));
 const ACCESS_KEY_ID = "AKIACANARY0000000000";
 const SECRET = "canary-secret-access-key";
-const LIMITS: Partial<S3Limits> = { connectMs: 300, silenceMs: 300, attempts: 1, pages: 3, bodyBytes: 100_000 };
+const LIMITS: Partial<S3Limits> = { connectMs: 300, idleTimeoutMs: 300, attempts: 1, pages: 3, bodyBytes: 100_000 };
 
 const optionsFor = (endpoint: string, limits: Partial<S3Limits> = {}): S3Options => ({
   name: "s3",

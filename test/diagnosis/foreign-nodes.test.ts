@@ -16,7 +16,7 @@ const deadline = { signal: new AbortController().signal, timeoutMs: 50 };
 
 const ours = (name: string): FakeNode => ({ name, state: "standby" });
 const theirs = (name: string): FakeNode => ({ name, state: "standby", health: { clusterId: THEIR_ID } });
-const silent = (name: string): FakeNode => ({ name, state: "sealed" });
+const sealedNode = (name: string): FakeNode => ({ name, state: "sealed" });
 const pinned = (clusterId: string) => () => ({ clusterId, clusterName: "" });
 
 async function strangersOf(options: FakeClusterOptions): Promise<readonly string[]> {
@@ -30,11 +30,11 @@ describe("maskForeignNodes", () => {
     { name: "none when all agree", nodes: [ours("a"), ours("b")], strangers: [] },
     { name: "the one that the majority contradicts", nodes: [ours("a"), theirs("b"), ours("c")], strangers: ["b"] },
     { name: "none when there is no majority", nodes: [ours("a"), theirs("b")], strangers: [] },
-    { name: "none of those that cannot say", nodes: [silent("a"), silent("b"), theirs("c")], strangers: [] },
+    { name: "none of those that cannot say", nodes: [sealedNode("a"), sealedNode("b"), theirs("c")], strangers: [] },
     {
       name: "all that contradict the pinned identity, however many",
       identity: pinned(OUR_ID),
-      nodes: [theirs("a"), theirs("b"), ours("c"), silent("d")],
+      nodes: [theirs("a"), theirs("b"), ours("c"), sealedNode("d")],
       strangers: ["a", "b"],
     },
     {

@@ -51,7 +51,7 @@ describe("who leads", () => {
         nodes: {
           "vault-0": "closed",
           "vault-1": NAMES_NOBODY,
-          "vault-2": { state: "active", view: { kin: "stranger" } },
+          "vault-2": { state: "active", view: { membership: "stranger" } },
         },
       },
       lead: { by: "nobody" },

@@ -47,7 +47,7 @@ describe("the diagnosis memory of release 1.1.0", () => {
     const memory = readMemory(text, stored.version);
 
     const [balancer] = memory.last.balancers.value;
-    expect([balancer.kin, balancer.status.state]).toEqual(["unsaid", "standby"]);
+    expect([balancer.membership, balancer.status.state]).toEqual(["unsaid", "standby"]);
     expect(JSON.parse(writeMemory(memory, stored.version))).toEqual(stored);
   });
 });

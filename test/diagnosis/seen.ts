@@ -5,7 +5,7 @@ import { followLeaderless, followProgress } from "../../src/diagnosis/facts/prog
 import { followShares } from "../../src/diagnosis/facts/seal.ts";
 import { evaluateCluster, type FoundProblem, type Evaluation, type Memory } from "../../src/diagnosis/evaluate.ts";
 import { findLead, type Lead } from "../../src/diagnosis/lead.ts";
-import type { NodeView, Silence, NodeStatus } from "../../src/diagnosis/observation.ts";
+import type { NodeView, ConnectionFailure, NodeStatus } from "../../src/diagnosis/observation.ts";
 import type { ProblemTraits } from "../../src/diagnosis/problem-traits.ts";
 import { defineProblem, type Problem, type Seen } from "../../src/diagnosis/problem.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
@@ -20,8 +20,8 @@ export const OUR_ID = "11111111-2222-3333-4444-555555555555";
 
 /** A test's description of a node: why it does not respond, or how it differs from a healthy node in its state. */
 export type NodeSketch =
-  | Silence
-  | { readonly silence: Silence; readonly view: ViewSketch }
+  | ConnectionFailure
+  | { readonly silence: ConnectionFailure; readonly view: ViewSketch }
   | (Partial<Pick<NodeStatus, "state" | "version">> & {
       readonly health?: Partial<SysHealth>;
       readonly seal?: Partial<SysSealStatus>;
@@ -129,7 +129,7 @@ function nodeView(name: string, sketch: NodeSketch): NodeView {
     name,
     address: `https://${name}:8200`,
     raftNodeId: name,
-    kin: "ours",
+    membership: "ours",
     certificate: undefined,
     clockSkewSeconds: 0,
     refusals: [],
@@ -137,7 +137,7 @@ function nodeView(name: string, sketch: NodeSketch): NodeView {
   if (typeof sketch === "string" || "silence" in sketch) {
     const { silence, view } = typeof sketch === "string" ? { silence: sketch, view: {} } : sketch;
     const why = { reason: "timeout", retryable: true, message: `${name} is ${silence}` } as const;
-    return { ...seenOfIt, kin: "unsaid", ...view, contact: silence, why };
+    return { ...seenOfIt, membership: "unsaid", ...view, contact: silence, why };
   }
   const state = sketch.state ?? (name === "vault-0" ? "active" : "standby");
   const version = sketch.version ?? "2.2.2";
@@ -148,8 +148,8 @@ function nodeView(name: string, sketch: NodeSketch): NodeView {
     seal: { ...sealOf(state, version), ...sketch.seal },
     leader: isUnsealed(state) ? { ...leaderOf(state), ...sketch.leader } : undefined,
   };
-  const kin = isUnsealed(state) ? "ours" : "unsaid";
-  return { ...seenOfIt, kin, ...sketch.view, contact: "answers", status };
+  const membership = isUnsealed(state) ? "ours" : "unsaid";
+  return { ...seenOfIt, membership, ...sketch.view, contact: "answers", status };
 }
 
 function isUnsealed(state: NodeStatus["state"]): boolean {

@@ -35,7 +35,7 @@ describe("createFailureLog", () => {
     ]);
   });
 
-  it("is silent about what has not changed, though the words differ from scrape to scrape", () => {
+  it("does not log an unchanged failure again, although its message differs from scrape to scrape", () => {
     const { lines, log } = recordingLog();
 
     log([outcome("timeout", "after 3 s")]);

@@ -104,8 +104,8 @@ describe("compare", () => {
   });
 
   it("takes every call, gate and failure for unexpected that a test does not name", () => {
-    const silent = { ...expected, calls: [], gates: [], failures: [] };
-    expect(compare(silent, facts).map(({ what }) => what)).toEqual(["calls", "gates", "failures"]);
+    const empty = { ...expected, calls: [], gates: [], failures: [] };
+    expect(compare(empty, facts).map(({ what }) => what)).toEqual(["calls", "gates", "failures"]);
   });
 });
 

@@ -12,7 +12,7 @@ import type { Content } from "../../src/slack/render/content.ts";
 import { fitView } from "../../src/slack/render/limits.ts";
 import { clean } from "../../src/slack/render/mrkdwn.ts";
 import type { Insight } from "../../src/slack/insight.ts";
-import { silentObserver, type SlackRefusal } from "../../src/slack/observer.ts";
+import { noopObserver, type SlackRefusal } from "../../src/slack/observer.ts";
 import type { OpenedView, Outgoing } from "../../src/slack/outgoing.ts";
 import { fitted } from "../../src/slack/publish/create-outgoing.ts";
 import type { VaultCluster } from "../../src/vault/cluster.ts";
@@ -165,7 +165,7 @@ export function fakeBot(change: Overrides = {}, role?: Role): FakeBot {
     outbox,
     inbox,
     insight: insightOf(clusters),
-    observer: { ...silentObserver, refused: (reason) => void refusals.push(reason) },
+    observer: { ...noopObserver, refused: (reason) => void refusals.push(reason) },
     catalog: () => new Map([[runbook.id, { runbook, digest: "ab".repeat(32) }]]),
     match: ({ key }) =>
       key === GROUP_KEY ? { runbook: runbook.id, inputs: { cluster: "prod", node: "vault-2" } } : undefined,

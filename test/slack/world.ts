@@ -4,7 +4,7 @@ import { Secret } from "../../src/lib/secret.ts";
 import { createMemoryStore } from "../../src/runs/store/sqlite/open.ts";
 import type { SlackBotOptions } from "../../src/slack/bot.ts";
 import type { Insight } from "../../src/slack/insight.ts";
-import { silentObserver } from "../../src/slack/observer.ts";
+import { noopObserver } from "../../src/slack/observer.ts";
 import { scopesFor } from "../../src/slack/setup/needs.ts";
 import { startSlackBot, type SlackBot } from "../../src/slack/start-bot.ts";
 import type { VaultCluster } from "../../src/vault/cluster.ts";
@@ -86,7 +86,7 @@ export async function openWorld(
   const options: SlackBotOptions = {
     ...stores,
     insight: littleInsight,
-    observer: silentObserver,
+    observer: noopObserver,
     timers,
     config: {
       appToken: new Secret(APP_TOKEN),

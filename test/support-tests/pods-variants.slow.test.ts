@@ -39,7 +39,7 @@ describe("the variants of the played controllers", () => {
       await active.unseal();
     });
 
-    it("leave a pod terminating while its host is silent, and then replace it at the same address", async () => {
+    it("leave a pod terminating while its host is unresponsive, and then replace it at the same address", async () => {
       const before = await world.pods.waitForPod("vault-1");
       await world.pods.setHostConditions("vault-1", { Ready: "Unknown" });
       await world.api.admin("DELETE", pathOf(world.pods, "pods", "vault-1"));

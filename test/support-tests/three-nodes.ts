@@ -114,12 +114,12 @@ export function threeNodes(product: ServerProduct): void {
   it("does not get a response from a suspended node until it is resumed", async () => {
     const active = await cluster.activeNode();
     const standby = cluster.nodes.find((node) => node !== active) ?? active;
-    const silent = AbortSignal.timeout(400);
+    const timeout = AbortSignal.timeout(400);
     standby.suspend();
     const response = cluster.call(standby, "GET", "sys/health");
     const first = await Promise.race([
       response.then(() => "answered"),
-      new Promise((resolve) => silent.addEventListener("abort", () => resolve("silent"))),
+      new Promise((resolve) => timeout.addEventListener("abort", () => resolve("silent"))),
     ]);
     standby.resume();
     expect(first).toBe("silent");

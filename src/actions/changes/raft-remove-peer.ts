@@ -169,7 +169,7 @@ function removalPreconditions(facts: RemovalFacts, mayRun: boolean): readonly Pr
     leaderFact(facts),
     memberFact(facts),
     notLeaderFact(facts),
-    ...(mayRun ? [othersFact(facts)] : [unhealthyFact(facts), unheardFact(facts), silentFact(facts)]),
+    ...(mayRun ? [othersFact(facts)] : [unhealthyFact(facts), unheardFact(facts), nodeDownFact(facts)]),
     quorumFact(facts),
     remainingFact(facts),
   ];
@@ -238,7 +238,7 @@ function unheardFact({ node, member }: RemovalFacts): Precondition {
   return { name: "unheard", ok: !heard, value: heard, text };
 }
 
-function silentFact({ node, state, refusing }: RemovalFacts): Precondition {
+function nodeDownFact({ node, state, refusing }: RemovalFacts): Precondition {
   if (state === undefined)
     return {
       name: "silent",

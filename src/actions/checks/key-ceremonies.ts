@@ -30,11 +30,13 @@ export const keyCeremonies = defineCheck({
     const names = (wanted: NodeMigrationState["is"]): string[] =>
       states.filter(({ is }) => is === wanted).map(({ name }) => name);
     const migrating = names("migrating");
-    const silent = names("silent");
+    const unreachable = names("silent");
     const findings = [
       text,
       ...(migrating.length === 0 ? [] : [`a seal migration is pending on ${migrating.join(", ")}`]),
-      ...(silent.length === 0 ? [] : [`whether one is pending on ${silent.join(", ")} is not known: no answer`]),
+      ...(unreachable.length === 0
+        ? []
+        : [`whether one is pending on ${unreachable.join(", ")} is not known: no answer`]),
     ];
     return { under_way: !ok || migrating.length > 0, summary: findings.join("; "), migrating_names: migrating };
   },

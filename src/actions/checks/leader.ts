@@ -42,7 +42,7 @@ export const leader = defineCheck({
     const reports = await readLeaderReports(context);
     const claims = leadersOf(reports);
     const [active] = claims;
-    if (active?.view.kin === "disputed") throw new FailureError(disputeFailure(context.cluster.name, reports));
+    if (active?.view.membership === "disputed") throw new FailureError(disputeFailure(context.cluster.name, reports));
     const strangers = reports.filter(isForeign);
     const responding = reports.filter((report) => report.leader !== undefined || claims.includes(report));
     const stranger = strangers.find(claimsLead);

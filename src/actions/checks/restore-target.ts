@@ -16,7 +16,7 @@ const Wanted = z.strictObject({
 /** The states that this check's output spells differently. */
 const OUTPUT_STATES: Partial<Record<NodeState, string>> = { standby: "unsealed", uninitialized: "empty" };
 
-const SILENT = { state: "silent", cluster_id: "", index: 0, threshold: 0, progress: 0, unfit: "" };
+const UNREACHABLE = { state: "silent", cluster_id: "", index: 0, threshold: 0, progress: 0, unfit: "" };
 
 /**
  * Tracks the node that a snapshot is restored into: empty, a throw-away cluster, sealed, the old cluster. It reports
@@ -46,7 +46,7 @@ export const restoreTarget = defineCheck({
     const seen = await observeNode(context, node, ["sys/health", "sys/seal-status", "sys/leader"]);
     const { status } = seen.view;
     const whole = { expected_nodes: context.cluster.expectedNodes };
-    if (status === undefined) return { ...whole, ...SILENT };
+    if (status === undefined) return { ...whole, ...UNREACHABLE };
     return {
       ...whole,
       state: OUTPUT_STATES[status.state] ?? status.state,

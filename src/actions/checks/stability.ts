@@ -87,7 +87,7 @@ async function poll(context: ActionContext): Promise<LeaderObservation> {
   const at = context.clock.now();
   const reports = await readLeaderReports(context);
   const [first] = leadersOf(reports);
-  if (first?.view.kin === "disputed") throw new FailureError(disputeFailure(context.cluster.name, reports));
+  if (first?.view.membership === "disputed") throw new FailureError(disputeFailure(context.cluster.name, reports));
   if (first?.refusals.some(({ path, reason }) => path === "sys/leader" && reason === "rate-limited") === true)
     throw behindLimit(context.cluster.name, first.node.name);
   return { at, reports };

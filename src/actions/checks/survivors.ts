@@ -132,10 +132,10 @@ async function describeLed(context: ActionContext, readings: readonly NodeReadin
   const hears = await Promise.all(readings.map(async (reading) => await stillHears(context, reading)));
   const hearing = readings.filter((_, index) => hears[index] === true).map(({ node }) => node.name);
   if (hearing.length === 0) return undefined;
-  const silent = readings.filter(({ state }) => state === "unreachable").map(({ node }) => node.name);
+  const unreachable = readings.filter(({ state }) => state === "unreachable").map(({ node }) => node.name);
   const led = `${joinWithAnd(hearing)} ${hearing.length === 1 ? "hears" : "hear"} a running leader, so there is a quorum`;
-  if (silent.length === 0) return `${led}; ask again`;
-  return `${led}; sealwatch alone cannot reach ${joinWithAnd(silent)}: look at the network and the addresses between them`;
+  if (unreachable.length === 0) return `${led}; ask again`;
+  return `${led}; sealwatch alone cannot reach ${joinWithAnd(unreachable)}: look at the network and the addresses between them`;
 }
 
 /**

@@ -19,8 +19,8 @@ export type SeenNode = NodeProbe & { readonly view: NodeView };
 async function observeNodes(context: ActionContext, only: readonly Question[]): Promise<readonly SeenNode[]> {
   const { cluster } = context;
   const probes = await Promise.all(cluster.nodes.map(async (node) => await runProbe(context, node, only)));
-  const kinOf = createMembershipResolver(cluster, probes);
-  return probes.map((probe) => ({ ...probe, view: viewNode(probe, kinOf(probe)) }));
+  const membershipOf = createMembershipResolver(cluster, probes);
+  return probes.map((probe) => ({ ...probe, view: viewNode(probe, membershipOf(probe)) }));
 }
 
 /** The same for one node. Without the others, it cannot tell which cluster the node belongs to. */
@@ -77,7 +77,7 @@ export async function readNodeStates(context: ActionContext): Promise<readonly N
 export async function completeView(context: ActionContext, { node, view, failure }: NodeReading): Promise<NodeView> {
   if (failure?.reason !== "server-error") return view;
   const probe = await runProbe(context, node, ["sys/leader"]);
-  return viewNode({ ...probe, refusals: [...view.refusals, ...probe.refusals] }, view.kin);
+  return viewNode({ ...probe, refusals: [...view.refusals, ...probe.refusals] }, view.membership);
 }
 
 function readingOf({ node, health, view }: SeenNode): NodeReading {
@@ -95,7 +95,7 @@ export async function readLeaderReports(context: ActionContext): Promise<readonl
 
 /** True for a node of another cluster. */
 export function isForeign({ view }: SeenNode): boolean {
-  return view.kin === "stranger";
+  return view.membership === "stranger";
 }
 
 /** Our nodes that claim to be active, the leader first; or the only address, if it forwards to the leader. */
@@ -171,7 +171,7 @@ const LIMITED: ObstacleText = {
 
 /**
  * Describes the nodes that do not report their health but show signs of life; undefined if there are none. Only a node
- * that refuses connections, is silent or cannot be resolved may be considered lost.
+ * that refuses connections, times out or cannot be resolved may be considered lost.
  */
 export function describeRefusing(readings: readonly NodeReading[]): string | undefined {
   const refusing = readings.flatMap(({ node, state, failure }) =>

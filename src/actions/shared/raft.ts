@@ -30,7 +30,7 @@ export type RaftMember = {
   readonly autopilotHealthy: boolean | undefined;
   /**
    * The leader heard from it in the last 10 s, or took over too recently to know. A new leader calls every member
-   * unhealthy until it hears from it, and counts the silence from its own start.
+   * unhealthy until it hears from it, and counts the time without contact from its own start.
    */
   readonly heardLately: boolean;
   /** From the node's own health; undefined if it is not configured. */

@@ -173,11 +173,15 @@ async function readSealState(context: ActionContext, node: VaultNode): Promise<S
 }
 
 /**
- * True if neither the unsealed nor the silent nodes are a majority on their own, and they have not elected a leader
- * together.
+ * True if neither the unsealed nor the unreachable nodes are a majority on their own, and they have not elected a
+ * leader together.
  */
 async function hasStopped(context: ActionContext, seen: readonly Seen[], topology: Topology): Promise<boolean> {
-  const [sealed, open, silent] = [namesOf(seen, "sealed"), namesOf(seen, "unsealed"), namesOf(seen, "unreachable")];
+  const [sealed, open, unreachable] = [
+    namesOf(seen, "sealed"),
+    namesOf(seen, "unsealed"),
+    namesOf(seen, "unreachable"),
+  ];
   if (sealed.length === 0 || canElect(topology, votersThatAre(topology, "unreachable"))) return false;
   const reports = await readLeaderReports(context);
   return reports
@@ -187,7 +191,9 @@ async function hasStopped(context: ActionContext, seen: readonly Seen[], topolog
       // A standby keeps naming the last leader, possibly by an address that is not configured here.
       const named = namedBy(report, reports);
       return (
-        named === "" || sealed.includes(named) || (silent.length === 0 && report.health?.haConnectionHealthy === false)
+        named === "" ||
+        sealed.includes(named) ||
+        (unreachable.length === 0 && report.health?.haConnectionHealthy === false)
       );
     });
 }

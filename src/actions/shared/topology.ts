@@ -46,7 +46,7 @@ async function readCurrentMembers(
 ): Promise<readonly Member[] | undefined> {
   const forwards = context.cluster.oneAddress?.entry()?.hidesNodes === true;
   const node = readings.find(
-    ({ view: { kin, status } }) => kin === "ours" && (forwards || status?.state === "active"),
+    ({ view: { membership, status } }) => membership === "ours" && (forwards || status?.state === "active"),
   )?.node;
   if (node === undefined) return undefined;
   const call = nodeRead({ signal: context.signal });

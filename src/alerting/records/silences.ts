@@ -83,7 +83,7 @@ export function mutingOf(group: Incident, { active, ended, isUnconfirmed }: Grou
     .map((silence) => ({ ...silence, hides: silence.hides.filter((each) => !isReported(listed.get(each), silence)) }))
     .filter(({ hides }) => hides.length > 0);
   const silenced = new Set(silences.flatMap(({ hides }) => hides));
-  // No silence keeps sealwatch from seeing the end of its own alerts.
+  // sealwatch sees its own alerts resolve even while they are silenced.
   const isOwn = group.alerts.some(({ own }) => own !== undefined);
   const unheard = Object.entries(isOwn ? {} : (ended ?? {})).filter(
     ([each, at]) => at >= group.receivedAt && !silenced.has(each) && listed.get(each)?.status !== "resolved",

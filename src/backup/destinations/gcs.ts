@@ -64,7 +64,7 @@ export function createGcsStorage(options: GcsOptions): BackupStorage {
 const GOOGLE = "https://storage.googleapis.com";
 
 /** The SDK takes no signal, so each call gets a client of its own, whose requests carry the call's signal. */
-async function openBucket({ options, send, signal }: Call, silenceMs?: number): Promise<Bucket> {
+async function openBucket({ options, send, signal }: Call, idleTimeoutMs?: number): Promise<Bucket> {
   const { Storage } = await import("@google-cloud/storage");
   const { PassThroughClient } = await import("google-auth-library");
   type Init = { method?: string; headers: Headers; body?: string; responseType?: string };
@@ -78,7 +78,7 @@ async function openBucket({ options, send, signal }: Call, silenceMs?: number): 
       body,
       signal,
       isDownload,
-      silenceMs,
+      idleTimeoutMs,
     });
     // The SDK would take a proxy's page with status 200 for an empty bucket, or for a removed object.
     if (response.text.trim() !== "") JSON.parse(response.text);
@@ -226,7 +226,7 @@ const COPY_PATIENCE = 4;
 async function copy(call: Call, source: string, key: string): Promise<void> {
   const { kmsKeyName } = call.options;
   try {
-    const bucket = await openBucket(call, call.limits.silenceMs * COPY_PATIENCE);
+    const bucket = await openBucket(call, call.limits.idleTimeoutMs * COPY_PATIENCE);
     const encryption = kmsKeyName === undefined ? {} : { destinationKmsKeyName: kmsKeyName };
     const [, response] = await bucket.file(source).copy(bucket.file(key), encryption);
     z.object({ data: z.object({ done: z.literal(true) }) }).parse(response);

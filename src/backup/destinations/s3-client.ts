@@ -29,8 +29,8 @@ export type S3Options = S3Login & {
 export type S3Limits = {
   readonly connectMs: number;
   /** Longest wait for the response headers, and between two chunks of the body. */
-  readonly silenceMs: number;
-  /** The same while an object is moved: sending a part counts as silence, and so does a reader that pauses. */
+  readonly idleTimeoutMs: number;
+  /** The same while an object is transferred: sending a part counts as idle time, and so does a reader that pauses. */
   readonly transferMs: number;
   readonly attempts: number;
   /** Most pages in one listing. A page has up to 1000 objects. */
@@ -45,7 +45,7 @@ export type S3Limits = {
 /** A page of 1000 keys of maximum length is under 2 MB. A prefix with a million objects is not a backup folder. */
 const LIMITS: S3Limits = {
   connectMs: 5000,
-  silenceMs: 15_000,
+  idleTimeoutMs: 15_000,
   transferMs: 120_000,
   attempts: 3,
   pages: 1000,
@@ -81,13 +81,13 @@ export function createS3Opener(options: S3Options): OpenS3 {
   );
   return async (purpose, abortSignal) => {
     const sdk = await import("@aws-sdk/client-s3");
-    const silenceMs = purpose === "transfer" ? limits.transferMs : limits.silenceMs;
+    const idleTimeoutMs = purpose === "transfer" ? limits.transferMs : limits.idleTimeoutMs;
     const client = new sdk.S3Client({
       region,
       forcePathStyle,
       ...(endpoint === undefined ? {} : { endpoint }),
       credentials: logIn,
-      ...(await connection(options, { ...limits, silenceMs }, tls)),
+      ...(await connection(options, { ...limits, idleTimeoutMs }, tls)),
       // By default the SDK adds checksum headers that many servers refuse. Uploads negotiate their own checksum.
       requestChecksumCalculation: "WHEN_REQUIRED",
       responseChecksumValidation: "WHEN_REQUIRED",
@@ -105,8 +105,8 @@ async function connection({ proxies }: S3Options, limits: S3Limits, tls: Current
     requestHandler: {
       ...createAgents({ connectMs: limits.connectMs, proxies, tls }),
       connectionTimeout: limits.connectMs,
-      requestTimeout: limits.silenceMs,
-      socketTimeout: limits.silenceMs,
+      requestTimeout: limits.idleTimeoutMs,
+      socketTimeout: limits.idleTimeoutMs,
       throwOnRequestTimeout: true,
     },
   };

@@ -186,7 +186,7 @@ async function abortOnFailure({ sdk, client, limits }: S3Session, upload: Upload
     await run();
   } catch (error) {
     // With a signal of its own, because the caller's may be the cause. If this fails too, `removeUnfinished` remains.
-    const abortSignal = AbortSignal.timeout(limits.silenceMs);
+    const abortSignal = AbortSignal.timeout(limits.idleTimeoutMs);
     await client.send(new sdk.AbortMultipartUploadCommand(upload), { abortSignal }).catch(() => undefined);
     throw error;
   }

@@ -126,7 +126,7 @@ const CALL_MS = 3000;
 /** Timeout for probing a node; each of the probe's calls gets a little more than half of it. */
 const PROBE_MS = 5000;
 
-/** Timeout for the whole examination. The diagnosis has its own: cut off, it would take every node for silent. */
+/** Timeout for the whole examination. The diagnosis has its own: if aborted, it would take every node for unreachable. */
 const TOTAL_MS = 27_000;
 
 /** TTL of a trial token, as a step would request it. The token is revoked at once. */
@@ -228,7 +228,7 @@ function ifOurs(active: Outcome<VaultNode>, probes: readonly NodeProbe[], { node
   if ("failure" in active) return active;
   const { name } = active.value;
   const failure = probes.find(({ node }) => node.name === name)?.failure;
-  const isOurs = failure?.reason !== "wrong-cluster" && viewOf(nodes, name)?.kin === "ours";
+  const isOurs = failure?.reason !== "wrong-cluster" && viewOf(nodes, name)?.membership === "ours";
   return failure === undefined || isOurs ? active : { failure };
 }
 

@@ -4,7 +4,7 @@ import { createTerminalDiagnosis } from "../../app/diagnose.ts";
 import type { ConfigSettings } from "../../app/load-settings.ts";
 import { systemClock, systemTimers } from "../../app/system.ts";
 import type { FoundProblem, Evaluation } from "../../diagnosis/evaluate.ts";
-import type { Silence } from "../../diagnosis/observation.ts";
+import type { ConnectionFailure } from "../../diagnosis/observation.ts";
 import {
   problemSentence,
   buildStatusView,
@@ -166,7 +166,7 @@ export type NodeStatus = {
   readonly node: string;
   readonly state: NodeStatusView["state"];
   /** Why the node is `unreachable`. */
-  readonly contact: Silence | "answers";
+  readonly contact: ConnectionFailure | "answers";
   readonly version: string;
   readonly detail: string;
 };

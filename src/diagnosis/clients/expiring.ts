@@ -72,8 +72,8 @@ function listExpiries(seen: Pick<Seen, "nodes" | "last">): readonly Expiry[] {
     at === undefined ? [] : [{ kind, subject, name: "", at }];
   return byDate([
     ...dependenciesOf(seen).flatMap(({ found }) => found?.expiries ?? []),
-    ...[...seen.nodes, ...(balancers?.value ?? [])].flatMap(({ name, kin, certificate }) =>
-      kin === "stranger" ? [] : dated("certificate", name, certificate?.chainNotAfter),
+    ...[...seen.nodes, ...(balancers?.value ?? [])].flatMap(({ name, membership, certificate }) =>
+      membership === "stranger" ? [] : dated("certificate", name, certificate?.chainNotAfter),
     ),
     ...(kmsKeys?.value.keys ?? []).flatMap(({ name, expiresAt }) => dated("kms-key", name, expiresAt)),
     ...dated("license", "", license?.value.expiresAt),

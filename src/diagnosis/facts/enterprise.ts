@@ -11,7 +11,9 @@ const SHARE = 0.4;
 
 /** True if the server is not Vault Enterprise, so that its features do not apply. False if no node responds. */
 function isOtherEdition({ observation: { nodes } }: FactReads): boolean {
-  const responses = nodes.flatMap(({ kin, status }) => (kin === "stranger" ? [] : (status?.health ?? [])));
+  const responses = nodes.flatMap(({ membership, status }) =>
+    membership === "stranger" ? [] : (status?.health ?? []),
+  );
   return responses.length > 0 && responses.every(({ enterprise }) => !enterprise);
 }
 

@@ -30,8 +30,8 @@ export const notForwarding = defineFact<readonly string[]>({
   },
 });
 
-export function isOurStandby({ kin, status }: NodeView): boolean {
-  return kin === "ours" && status?.state === "standby";
+export function isOurStandby({ membership, status }: NodeView): boolean {
+  return membership === "ours" && status?.state === "standby";
 }
 
 async function findUnheard(reads: FactReads): Promise<readonly (string | undefined)[]> {

@@ -40,7 +40,7 @@ export async function readMembersOfStandbys(
   nodes: readonly NodeView[],
   call: CallOptions,
 ): Promise<readonly Member[] | undefined> {
-  const standbys = nodes.filter(({ kin, status }) => kin === "ours" && status !== undefined);
+  const standbys = nodes.filter(({ membership, status }) => membership === "ours" && status !== undefined);
   const results = await Promise.allSettled(
     standbys.map(async ({ name }) => await cluster.node(name).raftConfiguration(call)),
   );

@@ -93,7 +93,10 @@ type NodeSelfReport = { readonly isUnsealed?: boolean | undefined; readonly prog
 /** Autopilot's default for `last_contact_threshold`. */
 export const LAST_CONTACT_MS = 10_000;
 
-/** Longest silence of a live standby, with room to spare: it reports every 5 s, and autopilot checks every 10 s. */
+/**
+ * The longest time without contact from a live standby, with room to spare: it reports every 5 s, and autopilot checks
+ * every 10 s.
+ */
 const UNHEARD_MS = 30_000;
 
 /** A standby applies a write a moment after the leader, and two polls may both fall into that moment. */

@@ -29,9 +29,9 @@ export function followProgress(
   before: Dated<Progress> | undefined,
 ): Progress {
   const leaderIndex = committedIndexOf({ nodes, lead });
-  const entries = nodes.flatMap(({ name, kin, status }) => {
+  const entries = nodes.flatMap(({ name, membership, status }) => {
     const index = status?.leader?.raftAppliedIndex;
-    if (kin === "stranger" || index === undefined) return [];
+    if (membership === "stranger" || index === undefined) return [];
     const last = before?.value.nodes[name];
     const stands = last?.index === index && isBehind(index, leaderIndex) && isBehind(index, before?.value.leaderIndex);
     const movedAt = lastMove(last, index, at);
@@ -80,7 +80,7 @@ type Leaderless = {
   /** Since when the index has grown with no active node. Raft then has a majority, but each elected leader gives up. */
   readonly growsSince: Timestamp | undefined;
   readonly grewAt: Timestamp;
-  /** The leader is silent to us, but serves others. When that was last shown. */
+  /** When a leader that does not respond to us was last shown to serve others. */
   readonly servedAt?: Timestamp | undefined;
 };
 
@@ -107,7 +107,7 @@ export function followLeaderless(
 ): Leaderless {
   const last = before?.value;
   const committed = highestIndex(nodes);
-  // A standby names a newly elected leader while it still hears the old one, so a silent node does not count as
+  // A standby names a newly elected leader while it still hears the old one, so an unresponsive node does not count as
   // leading. A leader that we cannot reach does count: it moves the index too.
   const servedAt = lastServed(lead, last, { committed, at });
   if ("node" in lead && (servedAt !== undefined || viewOf(nodes, lead.node)?.contact !== "silent")) {
@@ -151,6 +151,8 @@ function isReplaced(last: Leaderless | undefined, lead: Lead): boolean {
 function highestIndex(nodes: Observation["nodes"]): number {
   return Math.max(
     0,
-    ...nodes.flatMap(({ kin, status }) => (kin === "stranger" ? [] : (status?.leader?.raftCommittedIndex ?? []))),
+    ...nodes.flatMap(({ membership, status }) =>
+      membership === "stranger" ? [] : (status?.leader?.raftCommittedIndex ?? []),
+    ),
   );
 }

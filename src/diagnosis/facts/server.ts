@@ -5,8 +5,9 @@ import { defineFact } from "../fact.ts";
 export const product = defineFact<Product>({
   policy: [],
   read: async ({ observation }, before) => {
-    const health = observation.nodes.find(({ kin, status }) => kin !== "stranger" && status?.health !== undefined)
-      ?.status?.health;
+    const health = observation.nodes.find(
+      ({ membership, status }) => membership !== "stranger" && status?.health !== undefined,
+    )?.status?.health;
     if (health === undefined) return before?.value ?? "unknown";
     return health.hasVaultOnlyKeys ? "vault" : "openbao";
   },

@@ -130,7 +130,7 @@ function lengthen(before: Baseline, step: Step, rule: Rule): Streak {
   const longer = { ...streak, ...tally, failedAt: step.failed > 0 ? step.to : streak.failedAt };
   const expected = perSecond(usual.failed, usual.seconds) * longer.seconds;
   const excess = longer.failed - expected;
-  // One burst and the silence after it are no streak.
+  // One burst followed by no traffic is not a streak.
   const isConfirmed =
     hasLasted(longer.failedAt - longer.since) && excess >= expected / 2 && rule.confirms({ ...longer, excess }, usual);
   return { ...longer, isConfirmed: streak.isConfirmed || isConfirmed };

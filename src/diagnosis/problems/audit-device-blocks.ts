@@ -1,6 +1,6 @@
 import { idleDevices, isBlocked } from "../facts/audit.ts";
 import { defineProblem, type Seen } from "../problem.ts";
-import { hangsAtHealth } from "../silent-leader.ts";
+import { hangsAtHealth } from "../unresponsive-leader.ts";
 import { findStorageErrors, hasSlowReads } from "../storage-errors.ts";
 
 /** While one device blocks, the others write little too. */

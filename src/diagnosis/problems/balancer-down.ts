@@ -15,8 +15,8 @@ export const balancerDown = defineProblem({
       if (view.contact !== "answers")
         return view.why.reason === "rate-limited" ? [] : [{ node: view.name, detail: view.why.message }];
       const { state } = view.status;
-      const ours = nodes.flatMap(({ kin, status }) =>
-        kin === "ours" && status !== undefined ? [claimOf(status)] : [],
+      const ours = nodes.flatMap(({ membership, status }) =>
+        membership === "ours" && status !== undefined ? [claimOf(status)] : [],
       );
       if (ours.length > 0 && ![undefined, ...ours].includes(claimOf(view.status)))
         return [{ node: view.name, detail: "the node behind it belongs to another cluster" }];

@@ -18,7 +18,9 @@ export const changedCluster = defineProblem({
   settlesMs: 60_000,
   find: ({ formerId, nodes }) => {
     if (formerId === undefined) return [];
-    const [id] = nodes.flatMap(({ kin, status }) => (kin === "ours" && status !== undefined ? [claimOf(status)] : []));
+    const [id] = nodes.flatMap(({ membership, status }) =>
+      membership === "ours" && status !== undefined ? [claimOf(status)] : [],
+    );
     return [{ detail: `its id was ${formerId} and is ${id}` }];
   },
 });

@@ -23,9 +23,9 @@ export const cutOffStandby = defineProblem({
   find: (seen) => {
     const { nodes, lead } = seen;
     if (!isLed(lead)) return [];
-    return nodes.flatMap(({ name, kin, status }) => {
+    return nodes.flatMap(({ name, membership, status }) => {
       const isCutOff = status?.health?.haConnectionHealthy === false || isCutOneWay(seen, name);
-      return kin !== "stranger" && status?.state === "standby" && isCutOff
+      return membership !== "stranger" && status?.state === "standby" && isCutOff
         ? [{ node: name, detail: `${lead.node} leads` }]
         : [];
     });

@@ -19,8 +19,8 @@ export const foreignNode = defineProblem({
   alert: "VaultForeignNode",
   settlesMs: 60_000,
   find: ({ nodes }) =>
-    nodes.flatMap(({ name, kin, status }) =>
-      kin === "stranger" && status !== undefined
+    nodes.flatMap(({ name, membership, status }) =>
+      membership === "stranger" && status !== undefined
         ? [{ node: name, detail: `it names cluster id ${claimOf(status)}` }]
         : [],
     ),

@@ -1,6 +1,6 @@
 import { isBlocked } from "../facts/audit.ts";
 import { defineProblem, type Seen } from "../problem.ts";
-import { findSilentLeader, hangsAtHealth } from "../silent-leader.ts";
+import { findUnresponsiveLeader, hangsAtHealth } from "../unresponsive-leader.ts";
 import { waitingForSlowStorage } from "../storage-errors.ts";
 
 /** The leader hangs but its heartbeats continue, so no other node starts an election. */
@@ -31,12 +31,12 @@ export const hangingLeader = defineProblem({
     if (lead.by === "itself" && waitingForSlowStorage(seen).includes(lead.node)) return [];
     if (lead.by === "itself" && hangsAtHealth(nodes, lead.node) && letsReadWait(seen))
       return [{ node: lead.node, detail: "it claims to be active, but answers neither sys/health nor a read" }];
-    const silent = findSilentLeader(seen);
-    if (silent?.does !== "hangs" || lead.by !== "others") return [];
+    const unresponsive = findUnresponsiveLeader(seen);
+    if (unresponsive?.does !== "hangs" || lead.by !== "others") return [];
     const { hearing, naming } = lead;
     const detail =
       hearing.length > 0 ? `its heartbeat is heard by ${hearing.join(", ")}` : `it is followed by ${naming.join(", ")}`;
-    return [{ node: silent.node, detail }];
+    return [{ node: unresponsive.node, detail }];
   },
 });
 

@@ -1,5 +1,5 @@
 import { defineProblem } from "../problem.ts";
-import { findSilentLeader } from "../silent-leader.ts";
+import { findUnresponsiveLeader } from "../unresponsive-leader.ts";
 
 /** From outside, a leader that hangs looks the same. Only an earlier poll tells them apart. */
 const DOUBT =
@@ -30,13 +30,15 @@ export const hangingTakeover = defineProblem({
   explains: ["silent-node", "no-leader"],
   runbook: "no-leader",
   alert: "VaultTakeoverHangs",
-  // A node that stepped down is silent too, until its requests have finished.
+  // A node that stepped down is unresponsive too, until its requests have finished.
   settlesMs: 60_000,
   needs: ["leaderless"],
   find: (seen) => {
-    const silent = findSilentLeader(seen);
-    if (silent?.does !== "takes-over" || seen.lead.by !== "others") return [];
+    const unresponsive = findUnresponsiveLeader(seen);
+    if (unresponsive?.does !== "takes-over" || seen.lead.by !== "others") return [];
     const named = `it is named as leader by ${seen.lead.naming.join(", ")}`;
-    return [{ node: silent.node, detail: seen.leaderless.lastLeader === undefined ? `${named}; ${DOUBT}` : named }];
+    return [
+      { node: unresponsive.node, detail: seen.leaderless.lastLeader === undefined ? `${named}; ${DOUBT}` : named },
+    ];
   },
 });

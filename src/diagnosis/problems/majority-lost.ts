@@ -3,7 +3,7 @@ import { WITHOUT_DATA } from "../node-state.ts";
 import { defineProblem } from "../problem.ts";
 import { topologyOf, votersThatAre, canElect } from "../topology.ts";
 
-/** A node only counts as lost if it is not running or reports having no data. A silent one may just be busy. */
+/** A node only counts as lost if it is not running or reports having no data. An unresponsive one may just be busy. */
 export const majorityLost = defineProblem({
   name: "majority-lost",
   severity: "critical",

@@ -26,8 +26,10 @@ export const missingKey = defineProblem({
   // After a rotation that went well, a standby can take some seconds to load the new key.
   settlesMs: 60_000,
   find: ({ nodes }) =>
-    nodes.flatMap(({ name, kin, refusals }) => {
+    nodes.flatMap(({ name, membership, refusals }) => {
       const term = refusals.map(({ message }) => NO_KEY.exec(message)?.[1]).find((found) => found !== undefined);
-      return kin === "stranger" || term === undefined ? [] : [{ node: name, detail: `it has no key of term ${term}` }];
+      return membership === "stranger" || term === undefined
+        ? []
+        : [{ node: name, detail: `it has no key of term ${term}` }];
     }),
 });

@@ -16,8 +16,10 @@ export const mixedVersions = defineProblem({
   alert: "VaultVersionsDiffer",
   settlesMs: 24 * 3_600_000,
   find: ({ nodes }) => {
-    const reported = nodes.flatMap(({ name, kin, status }) =>
-      kin === "stranger" || status === undefined || status.version === "" ? [] : [{ name, version: status.version }],
+    const reported = nodes.flatMap(({ name, membership, status }) =>
+      membership === "stranger" || status === undefined || status.version === ""
+        ? []
+        : [{ name, version: status.version }],
     );
     if (new Set(reported.map(({ version }) => version)).size < 2) return [];
     return [{ detail: reported.map(({ name, version }) => `${name} ${version}`).join(", ") }];

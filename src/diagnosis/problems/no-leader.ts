@@ -1,5 +1,5 @@
 import { defineProblem } from "../problem.ts";
-import { findSilentLeader } from "../silent-leader.ts";
+import { findUnresponsiveLeader } from "../unresponsive-leader.ts";
 
 /** The fallback if no cause is known. Each specific cause hides this problem. */
 export const noLeader = defineProblem({
@@ -15,11 +15,11 @@ export const noLeader = defineProblem({
   needs: ["leaderless"],
   find: (seen) => {
     if (seen.lead.by === "nobody") return [{}];
-    const silent = findSilentLeader(seen);
-    if (silent?.does !== "may-be-dead") return [];
+    const unresponsive = findUnresponsiveLeader(seen);
+    if (unresponsive?.does !== "may-be-dead") return [];
     return [
       {
-        detail: `${silent.node} was the last leader and does not answer, and too few others are left to elect another`,
+        detail: `${unresponsive.node} was the last leader and does not answer, and too few others are left to elect another`,
       },
     ];
   },

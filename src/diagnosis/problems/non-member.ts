@@ -36,8 +36,8 @@ export const nonMember = defineProblem({
 });
 
 /** `foreign-node`, `empty-node`, `removed-node` and `stale-node` say more. */
-function hasOwnProblem({ kin, status }: NodeView): boolean {
-  if (kin === "stranger" || kin === "disputed") return true;
+function hasOwnProblem({ membership, status }: NodeView): boolean {
+  if (membership === "stranger" || membership === "disputed") return true;
   if (status?.state === "standby") return status.health?.hasVaultOnlyKeys === false;
   return status?.state === "uninitialized" || status?.state === "removed";
 }

@@ -25,8 +25,8 @@ export const severalClusters = defineProblem({
   alert: "VaultSeveralClusters",
   settlesMs: 60_000,
   find: ({ nodes }) => {
-    const disputed = nodes.flatMap(({ name, kin, status }) =>
-      kin === "disputed" && status !== undefined ? [`${name} is of ${claimOf(status)}`] : [],
+    const disputed = nodes.flatMap(({ name, membership, status }) =>
+      membership === "disputed" && status !== undefined ? [`${name} is of ${claimOf(status)}`] : [],
     );
     return disputed.length === 0 ? [] : [{ detail: disputed.join(", ") }];
   },

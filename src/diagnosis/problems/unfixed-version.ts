@@ -21,8 +21,8 @@ export const unfixedVersion = defineProblem({
   runbook: "upgrade",
   settlesMs: 0,
   find: ({ nodes, at }) => {
-    const versions = nodes.flatMap(({ kin, status }) =>
-      kin !== "stranger" && status !== undefined && isUnfixed(status, at) ? [status.version] : [],
+    const versions = nodes.flatMap(({ membership, status }) =>
+      membership !== "stranger" && status !== undefined && isUnfixed(status, at) ? [status.version] : [],
     );
     return versions.length === 0 ? [] : [{ detail: `${[...new Set(versions)].join(", ")}, as of ${AS_OF}` }];
   },

@@ -16,9 +16,9 @@ export const unlikeShares = defineProblem({
   alert: "VaultKeySharesDiffer",
   settlesMs: 60_000,
   find: ({ nodes }) => {
-    const reported = nodes.flatMap(({ name, kin, status }) => {
+    const reported = nodes.flatMap(({ name, membership, status }) => {
       const { seal } = status ?? {};
-      if (kin === "stranger" || seal?.type !== "shamir" || seal.threshold === 0) return [];
+      if (membership === "stranger" || seal?.type !== "shamir" || seal.threshold === 0) return [];
       return [{ name, sealed: seal.sealed, rule: `${seal.threshold} of ${seal.shares}` }];
     });
     // An unsealed standby may still report the numbers from before a rekey.

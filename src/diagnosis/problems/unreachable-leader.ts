@@ -1,5 +1,5 @@
 import { defineProblem } from "../problem.ts";
-import { findSilentLeader } from "../silent-leader.ts";
+import { findUnresponsiveLeader } from "../unresponsive-leader.ts";
 
 /** From outside it looks like `hanging-leader`, whose cure would cost a node that works. */
 export const unreachableLeader = defineProblem({
@@ -20,10 +20,10 @@ export const unreachableLeader = defineProblem({
   settlesMs: 30_000,
   needs: ["leaderless"],
   find: (seen) => {
-    const silent = findSilentLeader(seen);
-    if (silent?.does !== "serves") return [];
-    const { openFiles, maxFiles } = seen.last.processes?.value.byNode[silent.node] ?? {};
+    const unresponsive = findUnresponsiveLeader(seen);
+    if (unresponsive?.does !== "serves") return [];
+    const { openFiles, maxFiles } = seen.last.processes?.value.byNode[unresponsive.node] ?? {};
     const detail = `it last had ${openFiles} of ${maxFiles} file descriptors open`;
-    return [{ node: silent.node, ...(openFiles !== undefined && maxFiles !== undefined && { detail }) }];
+    return [{ node: unresponsive.node, ...(openFiles !== undefined && maxFiles !== undefined && { detail }) }];
   },
 });

@@ -11,7 +11,7 @@ type Options = { readonly proxies: ProxyVariables; readonly timers: Timers; read
 
 const CONNECT_MS = 10_000;
 /** Limits the wait for the next byte. A large file may take hours, so the limit for all of it is only a formality. */
-const SILENCE_MS = 60_000;
+const IDLE_TIMEOUT_MS = 60_000;
 const LONGEST_MS = 24 * 3_600_000;
 
 /** A presigned URL's query is a secret. */
@@ -30,15 +30,15 @@ export async function download(url: URL, { proxies, timers, signal }: Options): 
     throw fail("refused", "sealwatch takes no password in a URL; download it with curl, and pipe it in as -");
   const { createDispatcher } = await import("./dispatcher.ts");
   const dispatcher = createDispatcher({ connectMs: CONNECT_MS, proxies });
-  const silent = new AbortController();
+  const idle = new AbortController();
   const patiently = async <T>(work: Promise<T>): Promise<T> => {
-    const cancel = timers.after(SILENCE_MS, () => silent.abort());
+    const cancel = timers.after(IDLE_TIMEOUT_MS, () => idle.abort());
     try {
       return await work;
     } catch (error) {
       await dispatcher.destroy();
-      if (silent.signal.aborted)
-        throw fail("timeout", `nothing came for ${formatDuration(SILENCE_MS)}; check the server and the network`);
+      if (idle.signal.aborted)
+        throw fail("timeout", `nothing came for ${formatDuration(IDLE_TIMEOUT_MS)}; check the server and the network`);
       if (error instanceof FailureError) throw error;
       const { why, advice } = explainConnection(error);
       throw fail("unreachable", `${why}; ${advice}`);
@@ -46,7 +46,7 @@ export async function download(url: URL, { proxies, timers, signal }: Options): 
       cancel();
     }
   };
-  const limits = { timeoutMs: LONGEST_MS, maxBytes: Infinity, signal: AbortSignal.any([signal, silent.signal]) };
+  const limits = { timeoutMs: LONGEST_MS, maxBytes: Infinity, signal: AbortSignal.any([signal, idle.signal]) };
   const response = await patiently(openStream(dispatcher, { method: "GET", url: url.href, headers: {}, ...limits }));
   if (response.statusCode !== 200) {
     await dispatcher.destroy();

@@ -67,7 +67,7 @@ export function createScriptedPrometheus(
 ): PrometheusApi {
   const valuesOf = (query: string): readonly number[] | undefined => {
     const values = responses.find((each) => query.includes(each.query))?.values;
-    if (values === "fails") throw silent();
+    if (values === "fails") throw unreachableError();
     return values;
   };
   const seriesOf = (points: Series["points"]): readonly Series[] => [{ labels: {}, points }];
@@ -89,7 +89,7 @@ export function createScriptedPrometheus(
   };
 }
 
-function silent(): FailureError {
+function unreachableError(): FailureError {
   return new FailureError({
     reason: "unreachable",
     retryable: true,

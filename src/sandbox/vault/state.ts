@@ -52,7 +52,7 @@ export type ClusterSettings = {
   readonly unsealKeys: readonly string[];
   /** How long the cluster stays without a leader after losing one. */
   readonly electionMs: number;
-  /** How long autopilot counts a silent server as healthy (`last_contact_threshold`). */
+  /** How long autopilot counts an unreachable server as healthy (`last_contact_threshold`). */
   readonly deadAfterMs: number;
   /** How long a new member has no vote (`server_stabilization_time`). */
   readonly stabilizationMs: number;
@@ -202,7 +202,7 @@ function createSystemState(now: Timestamp): SystemState {
 
 /** See `ClusterSettings` for what the times mean. */
 export type SimulationOptions = {
-  /** Decides when silent servers count as dead and when elections end, and dates the answers. */
+  /** Decides when unreachable servers count as dead and when elections end, and dates the responses. */
   readonly clock: Clock;
   readonly nodes?: number;
   /** Default `vault-0`, `vault-1` …; without names, `nodes` says how many (default 3). */

@@ -58,7 +58,7 @@ function noteWhoIsHeard(state: ClusterState, now: Timestamp): void {
   }
 }
 
-/** Without a leader, a restarted node counts the silence of its former leader from its own start. */
+/** Without a leader, a restarted node counts the time without contact to its former leader from its own start. */
 function noteWhoFollows(state: ClusterState, now: Timestamp): void {
   for (const node of state.nodes.filter((each) => takesPart(state, each))) {
     const leader = state.leader ?? node.follows?.leader;

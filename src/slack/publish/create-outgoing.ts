@@ -6,7 +6,7 @@ import type { Secret } from "../../lib/secret.ts";
 import type { Block, Content } from "../render/content.ts";
 import { fitHome, fitMessage, fitView, MAX } from "../render/limits.ts";
 import { clean, cut } from "../render/mrkdwn.ts";
-import { silentObserver, type CallResult, type SlackObserver } from "../observer.ts";
+import { noopObserver, type CallResult, type SlackObserver } from "../observer.ts";
 import type { Outgoing, MessageLocation, Upload } from "../outgoing.ts";
 import { createSlackFetch, createWebClient, sortSlackError, type SlackFetch, type SlackRoute } from "../web-client.ts";
 import { createBlockFallback, type WithFallback } from "./block-fallback.ts";
@@ -29,7 +29,7 @@ const BACKGROUND_MS = 10_000;
 
 /** Uses one client with a short timeout for replies to people, and one for the rest, which the publisher retries. */
 export function createOutgoing(options: OutgoingOptions): Outgoing {
-  const { botToken, deletionToken, clock, observer = silentObserver, backgroundMs = BACKGROUND_MS } = options;
+  const { botToken, deletionToken, clock, observer = noopObserver, backgroundMs = BACKGROUND_MS } = options;
   const counted: Counted = counting(observer, clock);
   const fetch = createSlackFetch(options);
   const client = (token: Secret, timeoutMs: number) => createWebClient(token, { ...options, timeoutMs, fetch });

@@ -48,7 +48,7 @@ const CONNECT_MS = 15_000;
  * A connection without a message for this long is reopened: it may be dead although pings are answered. Bolt only
  * closes connections whose pings go unanswered, after 15 to 25 s.
  */
-const SILENCE_MS = 10 * 60_000;
+const IDLE_TIMEOUT_MS = 10 * 60_000;
 
 const LONGEST_PAUSE_MS = 30_000;
 /** A connection that ends sooner counts as short-lived: the app has too many, or something in between cuts them. */
@@ -74,7 +74,7 @@ type Status = {
  */
 export function createSocket(options: SocketOptions): Socket {
   const { logger, observer, clock, timers, connectMs = CONNECT_MS } = options;
-  // Bolt cannot close the socket of a dispatcher that we gave it, and a silent peer would keep it open.
+  // Bolt cannot close the socket of a dispatcher that we gave it, and an unresponsive peer would keep it open.
   let dropConnection = (): void => {};
   const receiver = createReceiver(options, (socket) => (dropConnection = () => void socket.destroy()));
   const { client } = receiver;
@@ -84,7 +84,7 @@ export function createSocket(options: SocketOptions): Socket {
   let endWatch = (): void => {};
   const watch = (): void => {
     endWatch();
-    endWatch = timers.after(SILENCE_MS, () => {
+    endWatch = timers.after(IDLE_TIMEOUT_MS, () => {
       logger.info("a connection to slack has been silent for too long; reconnecting");
       cutOff(client);
     });
@@ -200,7 +200,7 @@ function describeFailure(failure: SlackFailure): string {
   return failure.kind === "refused" ? `Slack refuses the app token (${failure.error})` : failure.kind;
 }
 
-/** For a peer that may be silent: the first call asks to close, the second closes without waiting for the answer. */
+/** For a peer that may be unresponsive: the first call asks to close, the second closes without waiting for the response. */
 function cutOff(client: SocketClient): void {
   void client.disconnect();
   void client.disconnect();

@@ -12,7 +12,7 @@ type PodSelection = InNamespace &
   };
 
 /**
- * The client drops a watch that was silent for 30 s, to notice a frozen server. Ending it a little earlier lets the
+ * The client drops a watch that was idle for 30 s, to notice a frozen server. Ending it a little earlier lets the
  * server send a bookmark first, from which the next watch can continue even if no pod has changed for days.
  */
 const WATCH_SECONDS = 25;

@@ -138,8 +138,8 @@ describeWith(["prometheus", "alertmanager"], "doctor beside a real Prometheus an
   });
 
   it("only warns of an Alertmanager that is used for nothing but silences", async () => {
-    const silent = { route: { receiver: "none" }, receivers: [{ name: "none" }] };
-    await using alertmanager = await startAlertmanagerWith(await folder(), silent);
+    const noReceivers = { route: { receiver: "none" }, receivers: [{ name: "none" }] };
+    await using alertmanager = await startAlertmanagerWith(await folder(), noReceivers);
     expect((await doctor({ alertmanager })).findings).toEqual([expect.stringMatching(/^warning .*no receiver posts/u)]);
   });
 

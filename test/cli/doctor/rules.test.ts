@@ -60,7 +60,7 @@ describe("rules", () => {
 
   it.each(rules)("$name can evaluate a cluster in which no node responds", ({ evaluate }) => {
     const failure = { reason: "timeout", retryable: true, message: "cannot read sys/health: no answer; look" } as const;
-    const silent = node(
+    const unreachable = node(
       "vault-0",
       {
         state: "unreachable",
@@ -75,7 +75,7 @@ describe("rules", () => {
         tokenMetrics: undefined,
       },
     );
-    expect(() => evaluate(exam({ nodes: [silent], token: undefined }))).not.toThrow();
+    expect(() => evaluate(exam({ nodes: [unreachable], token: undefined }))).not.toThrow();
   });
 });
 

@@ -167,7 +167,7 @@ describe("snapshot inspect of a URL", () => {
     expect(server.asked).toEqual([PATH]);
   });
 
-  it("gives up on a server that falls silent", async () => {
+  it("gives up on a server that stops responding", async () => {
     using server = await serve((_request, response) => response.write("a"));
     let expire = (): void => {};
     const timers = { after: (_ms: number, callback: () => void) => ((expire = callback), () => {}) };

@@ -49,7 +49,7 @@ describe("sealwatch status", () => {
     expect(await json(files.config)).toMatchObject({ code: 1, nodes: [{ node: "vault-0", state: "sealed" }] });
   });
 
-  it("says of a silent node that it gave no answer, and of the others how they are", async () => {
+  it("reports a node that does not respond, and the state of the others", async () => {
     await using files = await startClusterFiles();
     files.cluster.freeze("vault-2");
     const { code, nodes } = await json(files.config);

@@ -352,14 +352,14 @@ describe("the stand-in's people", () => {
     await using slack = await open();
     slack.mute();
     const { url } = await call(slack, "apps.connections.open", {}, TOKENS.appToken);
-    const silent = new WebSocket(String(url));
-    const ended = new Promise((resolve) => silent.once("error", resolve));
+    const stalled = new WebSocket(String(url));
+    const ended = new Promise((resolve) => stalled.once("error", resolve));
     await call(slack, "auth.test");
     slack.unmute();
     const { socket } = await connect(slack);
     expect(slack.connections()).toBe(1);
-    expect(silent.readyState).toBe(WebSocket.CONNECTING);
-    silent.terminate();
+    expect(stalled.readyState).toBe(WebSocket.CONNECTING);
+    stalled.terminate();
     await ended;
     socket.terminate();
   });

@@ -3,7 +3,7 @@ import { foreignNode } from "../../../src/diagnosis/problems/foreign-node.ts";
 import { found } from "../seen.ts";
 
 it("is there for a node that names another cluster", () => {
-  const stranger = { state: "active", health: { clusterId: "theirs" }, view: { kin: "stranger" } } as const;
+  const stranger = { state: "active", health: { clusterId: "theirs" }, view: { membership: "stranger" } } as const;
 
   expect(found(foreignNode, { nodes: { "vault-2": stranger } })).toEqual([["vault-2", "it names cluster id theirs"]]);
 });

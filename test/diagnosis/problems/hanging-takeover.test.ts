@@ -10,7 +10,7 @@ const ledBy = (lastLeader: string) => ({
 });
 const ALONE = { health: { statusCode: 474, haConnectionHealthy: false } };
 
-it("is there when the others name a silent node that did not lead before", () => {
+it("is reported when the others name an unresponsive node that did not lead before", () => {
   const nodes = { "vault-0": "silent", "vault-1": "closed", "vault-2": ALONE } as const;
 
   expect(found(hangingTakeover, { nodes, last: ledBy("vault-1") })).toEqual([

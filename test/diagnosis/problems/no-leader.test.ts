@@ -9,7 +9,7 @@ it("is reported when enough nodes respond and none leads", () => {
   expect(found(noLeader, { nodes: { "vault-0": "refuses-us" } })).toEqual([]);
 });
 
-it("is there when the last leader is silent and too few others are left to elect another", () => {
+it("is reported when the last leader is unresponsive and too few others are left to elect another", () => {
   const value = {
     lastLeader: "vault-0",
     wasReplaced: false,

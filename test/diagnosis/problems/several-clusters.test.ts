@@ -2,7 +2,8 @@ import { expect, it } from "@jest/globals";
 import { severalClusters } from "../../../src/diagnosis/problems/several-clusters.ts";
 import { found, evaluateSketch } from "../seen.ts";
 
-const of = (clusterId: string) => ({ state: "active", health: { clusterId }, view: { kin: "disputed" } }) as const;
+const of = (clusterId: string) =>
+  ({ state: "active", health: { clusterId }, view: { membership: "disputed" } }) as const;
 const three = { nodes: { "vault-0": of("a"), "vault-1": of("b"), "vault-2": of("c") } };
 
 it("is there when each node was initialised by itself", () => {

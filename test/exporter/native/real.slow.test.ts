@@ -90,7 +90,7 @@ describeWith(
       expect(merged.complaints.filter((complaint) => complaint.includes("sealwatch_"))).toEqual([]);
     });
 
-    it("is silent under promtool without the families that promtool complains about on the nodes' own pages", async () => {
+    it("passes promtool without the families that promtool complains about on the nodes' own pages", async () => {
       const exclude: string[] = [];
 
       // A node adds metrics as it runs, so a later page may have a family that is not excluded yet.
@@ -180,7 +180,7 @@ describeWith(
   },
 );
 
-/** Gives a page to `promtool check metrics`: 0 is silence, 3 are complaints about names, 1 is a page that cannot be read. */
+/** Gives a page to `promtool check metrics`: 0 is no complaint, 3 are complaints about names, 1 is a page that cannot be read. */
 async function checkMetrics(page: string): Promise<{ code: number; complaints: readonly string[] }> {
   const child = spawn(requireBinary("promtool"), ["check", "metrics"], { stdio: ["pipe", "ignore", "pipe"] });
   const complaints = child.stderr.setEncoding("utf8").toArray();

@@ -142,11 +142,11 @@ describe("a request counts as not sent", () => {
     await createServiceClient(keys, { section: "a" }).send({ method: "POST", url, timeoutMs, maxBytes: 1000 });
 
   it("if the time ends during the TLS handshake", async () => {
-    const silent = createTcpServer((socket) => socket.resume().on("error", () => {})).listen(0, "127.0.0.1");
-    await once(silent, "listening");
-    const url = `https://127.0.0.1:${(silent.address() as AddressInfo).port}`;
+    const unresponsive = createTcpServer((socket) => socket.resume().on("error", () => {})).listen(0, "127.0.0.1");
+    await once(unresponsive, "listening");
+    const url = `https://127.0.0.1:${(unresponsive.address() as AddressInfo).port}`;
     await expect(post(url, {}, 200)).rejects.toMatchObject({ reason: "timeout", isUnsent: true });
-    silent.close();
+    unresponsive.close();
   });
 
   it("if the proxy refuses, and not if the server drops it behind the proxy", async () => {

@@ -12,7 +12,7 @@ const person = { id: "alice", name: "alice" };
 const alice: ListedPerson = { name: "alice", slack: "U0ALICE", groups: [] };
 const inside = (): LookupResult<boolean> => ({ ok: true, value: true });
 const outside = (): LookupResult<boolean> => ({ ok: true, value: false });
-const silent = (): LookupResult<boolean> => ({ ok: false, why: "could not be read from Slack since noon" });
+const unreadable = (): LookupResult<boolean> => ({ ok: false, why: "could not be read from Slack since noon" });
 
 const group = (parts: Partial<ListedGroup>): ListedGroup => ({ name: "dba", people: [], ...parts });
 const fromSlack = group({ name: "dba", role: "approver", slackUserGroup: "S0DBA0" });
@@ -103,7 +103,7 @@ const rows: readonly Row[] = [
   {
     name: "only the own role while Slack is silent, and says so",
     groups: [fromSlack],
-    evidence: { listed: { ...alice, role: "viewer" }, inSlackGroup: silent },
+    evidence: { listed: { ...alice, role: "viewer" }, inSlackGroup: unreadable },
     role: "viewer",
     in: [],
     source: "access.people",
@@ -112,7 +112,7 @@ const rows: readonly Row[] = [
   {
     name: "a listed membership while Slack is silent, without asking for more",
     groups: [{ ...fromSlack, people: ["alice"] }],
-    evidence: { listed: alice, inSlackGroup: silent },
+    evidence: { listed: alice, inSlackGroup: unreadable },
     role: "approver",
     in: ["dba"],
     source: "group dba (the configuration)",
@@ -153,7 +153,7 @@ const rows: readonly Row[] = [
   {
     name: "what else is to be said first",
     groups: [fromSlack],
-    evidence: { notes: ["Slack says that this account is a bot"], inSlackGroup: silent },
+    evidence: { notes: ["Slack says that this account is a bot"], inSlackGroup: unreadable },
     role: undefined,
     in: [],
     untold: [

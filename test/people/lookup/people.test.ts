@@ -71,7 +71,7 @@ describe("createPeople with a list", () => {
     expect((await without.people.bySlack("U0BOB")).role).toBe("approver");
   });
 
-  it("gives listed roles while Slack is silent: only what Slack alone gives depends on it", async () => {
+  it("gives listed roles while Slack is unreachable: only what Slack alone gives depends on it", async () => {
     const world = openPeopleWorld({ ...listed, groups: [dba] });
     world.slack.down = true;
     expect((await world.people.bySlack("U0BOB")).role).toBe("approver");
@@ -211,7 +211,7 @@ describe("createPeople with Slack user groups", () => {
     expect((await world.people.bySlack("U0BOB")).role).toBe("approver");
   });
 
-  it("logs once that Slack is silent, for each thing that it was asked for", async () => {
+  it("logs once for each lookup that Slack is unreachable", async () => {
     const world = openPeopleWorld({ groups: [dba] });
     world.slack.down = true;
     for (let click = 0; click < 20; click++) {

@@ -86,7 +86,7 @@ const down = new FailureError({ reason: "unreachable", retryable: true, message:
 // oxlint-disable-next-line max-lines-per-function -- one world whose parts share its state
 export function createTown(plan: TownPlan, fault: Fault = {}): Town {
   const time = createManualTime();
-  // A process that stands still exists: only its silence tells of it.
+  // A suspended process still exists: only its missing heartbeat reveals it.
   const running = new Set<number>();
   const existing = new Set<number>();
   const store = createMemoryStore({ machine: { host: "host", processExists: (pid) => existing.has(pid) } });

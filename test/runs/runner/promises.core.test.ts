@@ -104,7 +104,7 @@ const life: fc.Arbitrary<Life> = fc.record({
   effect: fc.constantFrom("once", "once", "idempotent"),
 });
 
-/** What is counted over all lives, so that a property that never gets near a call does not pass in silence. */
+/** Counts over all scenarios, so that a property that never gets near a call does not pass unnoticed. */
 const seen = {
   calls: 0,
   secondCalls: 0,

@@ -129,7 +129,7 @@ describe("leadership", () => {
 });
 
 describe("autopilot", () => {
-  it("calls a silent server unhealthy after its time, and tolerates one failure less", async () => {
+  it("calls an unreachable server unhealthy after its time, and tolerates one failure less", async () => {
     await using world = await start({ deadAfterMs: 10_000 });
     await world.cluster.stop("vault-2");
 

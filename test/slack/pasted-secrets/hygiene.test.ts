@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { Secret } from "../../../src/lib/secret.ts";
 import { ACTIONS } from "../../../src/slack/ids.ts";
-import { silentObserver } from "../../../src/slack/observer.ts";
+import { noopObserver } from "../../../src/slack/observer.ts";
 import { started } from "../timeline.ts";
 import { byKey, openWorld, until, USER_TOKEN, type World } from "../world.ts";
 
@@ -24,7 +24,7 @@ async function openRun(world: World): Promise<string> {
 describe("a secret that a person pastes into a run's thread", () => {
   it("triggers a private warning to its author, is noted in the run without its text, and is counted", async () => {
     const refused: string[] = [];
-    const observer = { ...silentObserver, refused: (reason: string) => void refused.push(reason) };
+    const observer = { ...noopObserver, refused: (reason: string) => void refused.push(reason) };
     await using world = await openWorld({ observer });
     const threadTs = await openRun(world);
     await world.slack.as("U0ALICE").say(`mine is ${SHARE}`, { threadTs });

@@ -3,7 +3,7 @@ import { startSlackStandIn, type SlackStandIn } from "../../../src/demo/slack/st
 import { silentLogger } from "../../../src/lib/logger.ts";
 import { Secret } from "../../../src/lib/secret.ts";
 import { say } from "../../../src/slack/render/content.ts";
-import { silentObserver } from "../../../src/slack/observer.ts";
+import { noopObserver } from "../../../src/slack/observer.ts";
 import type { Outgoing } from "../../../src/slack/outgoing.ts";
 import { createOutgoing, type OutgoingOptions } from "../../../src/slack/publish/create-outgoing.ts";
 import { sortSlackError } from "../../../src/slack/web-client.ts";
@@ -37,7 +37,7 @@ async function open(change: Partial<OutgoingOptions> = {}): Promise<Desk> {
     botToken: new Secret(BOT_TOKEN),
     apiUrl: slack.apiUrl,
     clock,
-    observer: { ...silentObserver, called: (method, result) => void heard.push({ method, result }) },
+    observer: { ...noopObserver, called: (method, result) => void heard.push({ method, result }) },
     logger: silentLogger,
     backgroundMs: 200,
     ...change,

@@ -93,18 +93,18 @@ describe("two replicas", () => {
     world.runs.append("R1", started("R1"));
     await world.idle();
     // A store that sends no notifications: the change is found when the outbox is read.
-    const silent = world.another({
+    const withoutNotifications = world.another({
       runs: { ...world.runs, subscribe: () => () => {} },
       outbox: { ...world.outbox, watch: () => () => {} },
     });
     await world.publisher.stop();
-    silent.start();
+    withoutNotifications.start();
     await world.time.pass(1000);
-    await untilSender(silent);
+    await untilSender(withoutNotifications);
     world.runs.append("R1", ...noted());
     await world.time.pass(1000);
     await until(() => world.slack.messages().some(byKey("run:R1/note:0")));
-    await silent.stop();
+    await withoutNotifications.stop();
     expect(world.slack.messages().filter(byKey("run:R1/note:0"))).toHaveLength(1);
   });
 

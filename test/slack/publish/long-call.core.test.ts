@@ -16,7 +16,7 @@ async function calling(...runIds: readonly string[]): Promise<Press> {
 }
 
 /** The longest time since the call left in which a run's thread showed nothing new. */
-function longestSilence({ slack, calls, time }: Press, runId: string): number {
+function longestUpdateGap({ slack, calls, time }: Press, runId: string): number {
   const ts = slack.messages().find(byKey(keyOf(runId)))?.ts;
   const times = calls.filter(({ about }) => about === keyOf(runId) || about === ts).map(({ at }) => at);
   return Math.max(...[...times, time.clock.now()].map((at, index) => at - (times[index - 1] ?? SINCE)));
@@ -29,7 +29,7 @@ describe("a call that takes long", () => {
     const [card, ...thread] = world.slack.messages();
     expect(thread).toEqual([]);
     expect(textOf(card)).toContain("Running for 56s");
-    expect(longestSilence(world, "R1")).toBeLessThanOrEqual(10_000);
+    expect(longestUpdateGap(world, "R1")).toBeLessThanOrEqual(10_000);
     expect((await world.runs.get("R1"))?.version).toBe(3);
   });
 
@@ -55,7 +55,7 @@ describe("a call that takes long", () => {
     const runIds = ["R1", "R2", "R3"];
     await using world = await calling(...runIds);
     await world.time.pass(130_000);
-    expect(Math.max(...runIds.map((runId) => longestSilence(world, runId)))).toBeLessThanOrEqual(10_000);
+    expect(Math.max(...runIds.map((runId) => longestUpdateGap(world, runId)))).toBeLessThanOrEqual(10_000);
   });
 
   it("stays within Slack's edits among many, and leaves room for a gate", async () => {

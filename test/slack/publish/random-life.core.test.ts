@@ -82,7 +82,7 @@ const move: fc.Arbitrary<Move> = fc.oneof(
 const death = fc.record({ at: fc.integer({ min: 5, max: 150 }), after: fc.boolean() });
 
 /** While a cluster does not respond, each plan of a run takes half a second: others post meanwhile. */
-const SILENT = { cluster: async () => await new Promise<never>(() => {}) };
+const UNRESPONSIVE = { cluster: async () => await new Promise<never>(() => {}) };
 
 type Replica = { readonly process: Mortal; readonly publisher: Publisher };
 
@@ -90,7 +90,7 @@ type Replica = { readonly process: Mortal; readonly publisher: Publisher };
 function replicas(
   world: Press,
   deaths: readonly { readonly at: number; readonly after: boolean }[],
-  insight: typeof littleInsight | typeof SILENT,
+  insight: typeof littleInsight | typeof UNRESPONSIVE,
 ) {
   let born = 0;
   const birth = (): Replica => {
@@ -186,7 +186,7 @@ describe("publishers that crash, lose their lock and meet every fault of slack",
       fc.asyncProperty(
         fc.array(move, { minLength: 20, maxLength: 60 }),
         fc.array(death, { maxLength: 6 }),
-        fc.constantFrom(littleInsight, SILENT),
+        fc.constantFrom(littleInsight, UNRESPONSIVE),
         async (moves, deaths, insight) => {
           await using world = await openPress({ still: true });
           const both = replicas(world, deaths, insight);

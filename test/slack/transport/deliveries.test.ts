@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import type { App, ReceiverEvent } from "@slack/bolt";
 import { ACTIONS, BLOCKS, VIEWS } from "../../../src/slack/ids.ts";
-import { silentObserver } from "../../../src/slack/observer.ts";
+import { noopObserver } from "../../../src/slack/observer.ts";
 import { watchDeliveries } from "../../../src/slack/transport/deliveries.ts";
 import { checked, gateOpened, started } from "../timeline.ts";
 import { byKey, openWorld } from "../world.ts";
@@ -19,7 +19,7 @@ function slowApp() {
 describe("what is under way", () => {
   it("is over when everything that was delivered is handled", async () => {
     const { app, end } = slowApp();
-    const { watched, over } = watchDeliveries(silentObserver);
+    const { watched, over } = watchDeliveries(noopObserver);
     const handled = watched(app).processEvent(EVENT);
     let isOver = false;
     const waiting = over().then(() => (isOver = true));
@@ -33,7 +33,7 @@ describe("what is under way", () => {
 
   it("is over, too, when handling failed, and whoever handed it over hears of that", async () => {
     const { app, fail } = slowApp();
-    const { watched, over } = watchDeliveries(silentObserver);
+    const { watched, over } = watchDeliveries(noopObserver);
     const handled = watched(app).processEvent(EVENT);
     fail(new Error("broken"));
     await expect(handled).rejects.toThrow("broken");

@@ -169,7 +169,7 @@ describe("the connections of socket mode", () => {
     await until(() => line.server.acked.length === 2);
   });
 
-  it("leave nothing behind when they are stopped while slack is silent", async () => {
+  it("leave nothing behind when they are stopped while slack is unresponsive", async () => {
     await using line = await openLine({ connections: 2 });
     for (const connection of line.server.open()) connection.pause();
     await line.transport.stop();

@@ -50,7 +50,7 @@ export type Pods = AsyncDisposable & {
   readonly release: (name: string) => void;
   /** The name of the Node object on which the pod runs. */
   readonly hostOf: (name: string) => string;
-  /** With `Ready: "Unknown"` the pod's kubelet falls silent: it serves no log, and a deleted pod stays terminating. */
+  /** With `Ready: "Unknown"` the pod's kubelet stops responding: it serves no log, and a deleted pod stays terminating. */
   readonly setHostConditions: (name: string, conditions: HostConditions) => Promise<void>;
 };
 

@@ -73,8 +73,8 @@ describe("runbookJsonSchema", () => {
   });
 
   it("says of every field what it is for", () => {
-    const silent = kinds.flatMap(({ title = "", properties = {} }) => undescribed(properties, title));
-    expect([...silent, ...undescribed(schema.properties ?? {}, "")]).toEqual([]);
+    const undocumented = kinds.flatMap(({ title = "", properties = {} }) => undescribed(properties, title));
+    expect([...undocumented, ...undescribed(schema.properties ?? {}, "")]).toEqual([]);
   });
 });
 

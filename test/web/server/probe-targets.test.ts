@@ -94,8 +94,8 @@ describe("an HTTP probe", () => {
   });
 
   it("fails when its signal ends, before and while it waits: then nothing is known of the target", async () => {
-    const [silent] = faults;
-    await using server = await (silent as (typeof faults)[number]).start();
+    const [unresponsive] = faults;
+    await using server = await (unresponsive as (typeof faults)[number]).start();
     const probes = probesOf(server.address);
     await expect(probes.probe("website", { signal: AbortSignal.abort() })).rejects.toMatchObject({ reason: "aborted" });
     const abort = new AbortController();

@@ -90,10 +90,10 @@ const BEAT = `
   INSERT INTO sealwatch.holders (holder, beat_at, reads_texts) VALUES ($1, clock_timestamp(), true)
   ON CONFLICT (holder) DO UPDATE SET beat_at = excluded.beat_at`;
 
-const SILENCE = `
+const HEARTBEAT_AGE = `
   SELECT (extract(epoch FROM clock_timestamp() - beat_at) * 1000)::float8 AS ms FROM sealwatch.holders WHERE holder = $1`;
 
-const Silence = z.object({ ms: z.number() }).optional();
+const HeartbeatAgeRow = z.object({ ms: z.number() }).optional();
 
 /** Uses the database's clock, because replicas' clocks may differ. */
 export function createPostgresHolders(database: Database, machine: Machine): Holders {
@@ -104,9 +104,13 @@ export function createPostgresHolders(database: Database, machine: Machine): Hol
     },
     async isAlive(holder) {
       const queryOptions = { what: "read which instances live", again: "once" } as const;
-      const [row] = await database.execute(queryOptions, { text: SILENCE, values: [holder] });
-      const silence = Silence.parse(row);
-      return holderLives(holder, { beatAt: silence === undefined ? undefined : 0, at: silence?.ms ?? 0 }, machine);
+      const [row] = await database.execute(queryOptions, { text: HEARTBEAT_AGE, values: [holder] });
+      const heartbeatAge = HeartbeatAgeRow.parse(row);
+      return holderLives(
+        holder,
+        { beatAt: heartbeatAge === undefined ? undefined : 0, at: heartbeatAge?.ms ?? 0 },
+        machine,
+      );
     },
     async leave(holder) {
       const text = "DELETE FROM sealwatch.holders WHERE holder = $1";

@@ -77,16 +77,16 @@ function healthCode(state: ClusterState, node: NodeState, now: Timestamp): numbe
   if (vault && node.removed) return 530;
   if (node.sealed) return 503;
   if (state.leader === node.name) return 200;
-  return vault && (silenceOf(node, now) ?? 0) >= state.settings.heartbeatMs ? 474 : 429;
+  return vault && (timeSinceLeaderContact(node, now) ?? 0) >= state.settings.heartbeatMs ? 474 : 429;
 }
 
 /** How long a standby has not heard from the leader; undefined if it knows no leader. */
-function silenceOf({ follows }: NodeState, now: Timestamp): number | undefined {
+function timeSinceLeaderContact({ follows }: NodeState, now: Timestamp): number | undefined {
   return follows?.heardAt === undefined ? undefined : now - follows.heardAt;
 }
 
 function vaultHealth(state: ClusterState, node: NodeState, now: Timestamp): Record<string, unknown> {
-  const silenceMs = silenceOf(node, now);
+  const sinceContactMs = timeSinceLeaderContact(node, now);
   return {
     performance_standby: false,
     enterprise: isEnterprise(node),
@@ -94,11 +94,11 @@ function vaultHealth(state: ClusterState, node: NodeState, now: Timestamp): Reco
     echo_duration_ms: 0,
     replication_primary_canary_age_ms: 0,
     removed_from_cluster: node.removed,
-    ...(silenceMs === undefined
+    ...(sinceContactMs === undefined
       ? {}
       : {
-          ha_connection_healthy: silenceMs < state.settings.heartbeatMs,
-          last_request_forwarding_heartbeat_ms: silenceMs,
+          ha_connection_healthy: sinceContactMs < state.settings.heartbeatMs,
+          last_request_forwarding_heartbeat_ms: sinceContactMs,
         }),
   };
 }

@@ -71,7 +71,7 @@ function handleConfiguration(state: ClusterState, now: Timestamp): SimulatedResp
   return enveloped({ config: { servers, index: 0 } });
 }
 
-/** The active node's view: a silent server stays healthy for a while. */
+/** The active node's view: an unreachable server stays healthy for a while. */
 function handleAutopilot(state: ClusterState, now: Timestamp): SimulatedResponse {
   if (state.leader === undefined) return RESPONSES.noLeader;
   const servers = state.members.map((member) => autopilotServerState(state, member, now));
@@ -93,16 +93,16 @@ function autopilotServerState(
 ): { readonly id: string; readonly healthy: boolean; readonly status: string } & Record<string, unknown> {
   const node = memberNode(state, member);
   const leads = state.leader === node.name;
-  const silentMs = now - node.lastSeenAt;
+  const sinceContactMs = now - node.lastSeenAt;
   return {
     id: member.raftNodeId,
     name: member.raftNodeId,
     address: node.clusterAddress,
     node_status: "alive",
-    last_contact: leads || silentMs === 0 ? "0s" : `${silentMs / 1000}s`,
+    last_contact: leads || sinceContactMs === 0 ? "0s" : `${sinceContactMs / 1000}s`,
     last_term: state.term,
     last_index: node.appliedIndex,
-    healthy: silentMs <= state.settings.deadAfterMs,
+    healthy: sinceContactMs <= state.settings.deadAfterMs,
     stable_since: new Date(node.healthySince).toISOString(),
     status: leads ? "leader" : isVoter(state, member, now) ? "voter" : "non-voter",
     version: node.version,

@@ -94,7 +94,7 @@ describeWith(["postgresql"], "two instances on one PostgreSQL", () => {
     }
   });
 
-  it("forget one that was silent for more than a day", async () => {
+  it("forget one that sent no heartbeat for more than a day", async () => {
     await left.holders.beat("there:7:old", 0);
     await server().execute(database, "UPDATE sealwatch.holders SET beat_at = beat_at - interval '25 hours'");
     await right.holders.beat("there:7:new", 0);

@@ -75,7 +75,7 @@ describe("the SQLite store", () => {
     store.close();
   });
 
-  it("forgets holders that were silent for more than a day", async () => {
+  it("forgets holders that sent no heartbeat for more than a day", async () => {
     const path = temporaryFile();
     const store = openSqliteStore({ path });
     await store.holders.beat("elsewhere:7:old", 1000);

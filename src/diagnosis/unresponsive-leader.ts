@@ -11,9 +11,9 @@ import { topologyOf, votersThatAre, canElect } from "./topology.ts";
  * - `takes-over`: it was elected and has not started to lead.
  * - `may-be-dead`: it led last, and too few others are left to elect a new leader, so their naming it proves nothing.
  */
-type SilentLeader = { readonly node: string; readonly does: "serves" | "hangs" | "takes-over" | "may-be-dead" };
+type UnresponsiveLeader = { readonly node: string; readonly does: "serves" | "hangs" | "takes-over" | "may-be-dead" };
 
-export function findSilentLeader(seen: Seen & Pick<Facts, "leaderless">): SilentLeader | undefined {
+export function findUnresponsiveLeader(seen: Seen & Pick<Facts, "leaderless">): UnresponsiveLeader | undefined {
   const { nodes, lead, leaderless } = seen;
   if (lead.by !== "others" || viewOf(nodes, lead.node)?.contact !== "silent") return undefined;
   const { node } = lead;
