@@ -24,7 +24,7 @@ export default {
   ],
   globalSetup: "<rootDir>/test/support/global-setup.ts",
   reporters: ["default", "<rootDir>/test/support/jest/left-out.js", "<rootDir>/test/results/reporter.js"],
-  // Only ends what hangs, on a busy machine too: a test that waits has its own, shorter deadline with a better message.
+  // Only stops what hangs, on a busy machine too: a test that waits has its own, shorter deadline with a better message.
   testTimeout: FULL_RUN ? 360_000 : 120_000,
   testSequencer: "<rootDir>/test/support/jest/sequencer.js",
   // Some unit tests wait for a process. The runner gives the other tiers fewer workers.

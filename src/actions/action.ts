@@ -146,7 +146,7 @@ export type Action<N extends string = string, I extends z.ZodObject = z.ZodObjec
 /** The redacted tail of a program's output. `cut`: earlier output was dropped. */
 type Printed = { readonly text: string; readonly cut: boolean };
 
-/** `perform` throws this when a program ends badly, so that people see what it wrote. */
+/** `perform` throws this when a program fails, so that its output is shown. */
 export class ProgramFailure extends FailureError {
   readonly printed: Printed;
 
@@ -198,7 +198,7 @@ export function defineCheck<N extends string, I extends z.ZodObject, O extends z
     }),
     kind: "check",
     read: async (context, input) => {
-      throwIfEnded(context, name);
+      throwIfAborted(context, name);
       return parseOutput(name, check.output, await check.read(context, parseInput(name, check.input, input)));
     },
   };
@@ -215,21 +215,21 @@ export function defineAction<N extends string, I extends z.ZodObject, O extends 
     kind: "action",
     explain: (input, context) => action.explain(parseInput(name, action.input, input), context),
     preconditions: async (context, input) => {
-      throwIfEnded(context, name);
+      throwIfAborted(context, name);
       return await action.preconditions(context, parseInput(name, action.input, input));
     },
     perform: async (context, input) => {
-      throwIfEnded(context, name);
+      throwIfAborted(context, name);
       return parseOutput(name, action.output, await action.perform(context, parseInput(name, action.input, input)));
     },
     probe: async (context, input, attempt) => {
-      throwIfEnded(context, name);
+      throwIfAborted(context, name);
       return await action.probe(context, parseInput(name, action.input, input), attempt);
     },
   };
 }
 
-function throwIfEnded({ cluster, signal }: ActionContext, name: string): void {
+function throwIfAborted({ cluster, signal }: ActionContext, name: string): void {
   if (!signal.aborted) return;
   throw new FailureError({
     reason: "aborted",

@@ -66,7 +66,7 @@ export async function runProcess({ argv, directory, timeoutMs, timers, signal }:
   });
   signal.addEventListener("abort", end.begin, { once: true });
   try {
-    const { exitCode, endedBy } = await ended(child, program, timers);
+    const { exitCode, endedBy } = await waitForExit(child, program, timers);
     if (signal.aborted) throw aborted(program);
     const { text: output, cut } = tail.text();
     return { exitCode, endedBy, timedOut, output, cut, stdout: stdout.whole() };
@@ -96,7 +96,7 @@ function endGroup(child: ChildProcess, timers: Timers): GroupEnd {
     try {
       process.kill(-child.pid, signal);
     } catch {
-      // The group has ended.
+      // The group has exited.
     }
   };
   const kill = (): void => {
@@ -120,7 +120,7 @@ function endGroup(child: ChildProcess, timers: Timers): GroupEnd {
   };
 }
 
-async function ended(
+async function waitForExit(
   child: ChildProcess,
   program: string,
   timers: Timers,

@@ -13,7 +13,7 @@ export function naming(label: string, names: readonly string[]): string {
   return names.length === 0 ? "" : ` ${label}: ${listed(names)}.`;
 }
 
-export function ended(text: string): string {
+export function asSentence(text: string): string {
   return /[.!?]$/u.test(text) ? text : `${text}.`;
 }
 

@@ -67,7 +67,7 @@ export type ExecCommand = {
     { readonly argv: readonly string[]; readonly notDone: readonly number[]; readonly timeoutMs: number } | undefined;
 };
 
-/** `exitCode` is -1 if a signal ended the program. `output` is the redacted end of its output. */
+/** `exitCode` is -1 if a signal terminated the program. `output` is the redacted tail of its output. */
 export type ProcessEnd = {
   readonly exitCode: number;
   /** The signal's name; empty after a normal exit. */

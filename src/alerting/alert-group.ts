@@ -56,8 +56,8 @@ export function toAlertGroup(payload: Payload, receivedAt: Timestamp): AlertGrou
 }
 
 function toAlertFact({ startsAt, endsAt, ...alert }: z.infer<typeof Alert>): AlertFact {
-  const ended = alert.status === "resolved" && endsAt !== undefined && !endsAt.startsWith(GO_ZERO_YEAR);
-  return { ...alert, startsAt: Date.parse(startsAt), endsAt: ended ? Date.parse(endsAt) : undefined };
+  const isResolved = alert.status === "resolved" && endsAt !== undefined && !endsAt.startsWith(GO_ZERO_YEAR);
+  return { ...alert, startsAt: Date.parse(startsAt), endsAt: isResolved ? Date.parse(endsAt) : undefined };
 }
 
 /** One notification can only overtake another for a short time: Alertmanager's replicas wait 15 s for each other. */
@@ -98,21 +98,23 @@ export function nextGroup(known: AlertGroup | undefined, incoming: AlertGroup, t
 function isLate(known: AlertGroup, incoming: AlertGroup): boolean {
   if (known.status !== "resolved" || incoming.status !== "firing") return false;
   if (incoming.receivedAt - known.receivedAt > LATE_WITHIN_MS) return false;
-  return haveEnded(known, firingOf(incoming.alerts));
+  return areKnownResolved(known, firingOf(incoming.alerts));
 }
 
 /** True if the other Alertmanager of a pair reports the end too, perhaps with the other Prometheus' times. */
 function isSameEnd(known: AlertGroup, incoming: AlertGroup): boolean {
   if (known.status !== "resolved" || incoming.status !== "resolved") return false;
-  return haveEnded(known, incoming.alerts);
+  return areKnownResolved(known, incoming.alerts);
 }
 
 /** True if a resolved group knows these outages: by their start, or because they began before the end that is known. */
-function haveEnded(known: AlertGroup, alerts: readonly AlertFact[]): boolean {
-  const ends = new Map(known.alerts.map((alert) => [alert.fingerprint, alert]));
+function areKnownResolved(known: AlertGroup, alerts: readonly AlertFact[]): boolean {
+  const resolvedAlerts = new Map(known.alerts.map((alert) => [alert.fingerprint, alert]));
   return alerts.every(({ fingerprint, startsAt }) => {
-    const ended = ends.get(fingerprint);
-    return ended !== undefined && (startsAt === ended.startsAt || startsAt < (ended.endsAt ?? ended.startsAt));
+    const resolved = resolvedAlerts.get(fingerprint);
+    return (
+      resolved !== undefined && (startsAt === resolved.startsAt || startsAt < (resolved.endsAt ?? resolved.startsAt))
+    );
   });
 }
 
@@ -164,7 +166,7 @@ function isNewIncident(known: AlertGroup, incoming: AlertGroup, truncated: numbe
  */
 function withTruncated(incoming: AlertGroup, before: readonly AlertFact[], truncated: number): AlertGroup {
   if (truncated === 0) return incoming;
-  // The others probably ended with the listed ones, so they are not shown as firing.
+  // The others probably resolved with the listed ones, so they are not shown as firing.
   if (incoming.status === "resolved") return { ...incoming, status: "firing", notShown: truncated };
   const listed = startsOf(incoming);
   const stillFiring = firingOf(before)

@@ -1,6 +1,6 @@
 /*
  * The alerts that sealwatch raises itself. They are stored as groups like Alertmanager's, one for each alert name and
- * cluster, so they get the same cards. Only the diagnosis ends them.
+ * cluster, so they get the same cards. Only the diagnosis resolves them.
  */
 import type { FoundProblem, Evaluation } from "../diagnosis/evaluate.ts";
 import { alertOf, isOver } from "../diagnosis/urgency.ts";
@@ -73,10 +73,10 @@ function toAlert(found: FoundProblem, evaluation: Evaluation): AlertFact {
 function followGroup(known: AlertGroup | undefined, added: AlertGroup, evaluation: Evaluation): AlertGroup {
   const before = known?.status === "firing" ? known.alerts : [];
   const alerts = new Map(before.map((alert) => [alert.fingerprint, followAlert(alert, evaluation)]));
-  const endedAt = known?.status === "resolved" ? known.receivedAt : 0;
+  const resolvedAt = known?.status === "resolved" ? known.receivedAt : 0;
   for (const alert of added.alerts)
     if (alerts.get(alert.fingerprint)?.status !== "firing")
-      alerts.set(alert.fingerprint, { ...alert, startsAt: Math.max(alert.startsAt, endedAt) });
+      alerts.set(alert.fingerprint, { ...alert, startsAt: Math.max(alert.startsAt, resolvedAt) });
   const next = groupOf(added.key, [...alerts.values()], evaluation.at);
   const isSame = known !== undefined && JSON.stringify(next.alerts) === JSON.stringify(before);
   return isSame ? known : nextGroup(known, next, 0);
@@ -96,8 +96,8 @@ function followAlert(alert: AlertFact, evaluation: Evaluation): AlertFact {
       annotations: { ...annotations, ...now.annotations },
       own: { ...own, ...now.own },
     };
-  const hasEnded = isOver({ name: own.problem, node: labels["vault_node"], mount: labels["mount"] }, evaluation);
-  return hasEnded ? { ...alert, status: "resolved", endsAt: evaluation.at } : alert;
+  const isResolved = isOver({ name: own.problem, node: labels["vault_node"], mount: labels["mount"] }, evaluation);
+  return isResolved ? { ...alert, status: "resolved", endsAt: evaluation.at } : alert;
 }
 
 /**

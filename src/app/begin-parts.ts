@@ -2,7 +2,7 @@ import type { Slack } from "../config/sections/slack.ts";
 import { DEFAULT_STORE_PATH, type StoreConfig } from "../config/sections/store.ts";
 import type { SecretSource } from "../config/sections/values.ts";
 import { wait } from "../lib/clock.ts";
-import { endsInTime } from "../lib/deadline.ts";
+import { finishesInTime } from "../lib/deadline.ts";
 import { FailureError, toFailure } from "../lib/failure.ts";
 import { readSecret, type SecretEnvironment } from "../lib/files/read-secret.ts";
 import { formatFinding } from "../lib/finding.ts";
@@ -156,7 +156,7 @@ function slackPart(options: PartContext): Part {
   let used: SlackBotConfig | undefined;
   const start = async (signal: AbortSignal): Promise<void> => {
     if (config.slack === undefined) return;
-    await endsInTime(options.store.opened, { timers: systemTimers, timeoutMs: STORE_WAIT_MS, signal });
+    await finishesInTime(options.store.opened, { timers: systemTimers, timeoutMs: STORE_WAIT_MS, signal });
     const secrets = await readSlackConfig(config.slack, { env });
     bot.slack = await openBot(options, config.slack, secrets);
     used = secrets;

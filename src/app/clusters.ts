@@ -1,5 +1,5 @@
 import type { ClusterConfig } from "../config/sections/cluster.ts";
-import { endsInTime } from "../lib/deadline.ts";
+import { finishesInTime } from "../lib/deadline.ts";
 import { readSecret } from "../lib/files/read-secret.ts";
 import { createLiveList } from "../lib/live-list.ts";
 import type { Logger } from "../lib/logger.ts";
@@ -99,7 +99,7 @@ type Opened = { readonly cluster: VaultCluster; readonly discovery: Pick<NodeDis
 async function startDiscovery(clusters: readonly Opened[], surveyMs = FIRST_DISCOVERY_MS): Promise<void> {
   const lookups = clusters.map(async ({ cluster, discovery }) => {
     const timeoutMs = cluster.oneAddress === undefined ? FIRST_DISCOVERY_MS : surveyMs;
-    if (discovery !== undefined) await endsInTime(discovery.start(), { timers: systemTimers, timeoutMs });
+    if (discovery !== undefined) await finishesInTime(discovery.start(), { timers: systemTimers, timeoutMs });
   });
   await Promise.all(lookups);
 }
@@ -126,14 +126,14 @@ function openCluster(config: ClusterConfig, { logger, ...options }: ClustersOpti
 }
 
 function keepRefreshed({ refresh }: OneAddress): Opened["discovery"] {
-  const ended = new AbortController();
+  const controller = new AbortController();
   let cancel = (): void => {};
   const start = async (): Promise<void> => {
-    const afterMs = await refresh(ended.signal);
-    if (!ended.signal.aborted) cancel = systemTimers.after(afterMs, () => void start());
+    const afterMs = await refresh(controller.signal);
+    if (!controller.signal.aborted) cancel = systemTimers.after(afterMs, () => void start());
   };
   const stop = (): void => {
-    ended.abort();
+    controller.abort();
     cancel();
   };
   return { start, stop };

@@ -1,6 +1,6 @@
 import { backoffMs } from "../lib/backoff.ts";
 import { wait, type Clock, type Timers, type Timestamp } from "../lib/clock.ts";
-import { endsInTime } from "../lib/deadline.ts";
+import { finishesInTime } from "../lib/deadline.ts";
 import { toFailure } from "../lib/failure.ts";
 import { formatMinute } from "../lib/iso-time.ts";
 import type { Logger } from "../lib/logger.ts";
@@ -65,7 +65,7 @@ export function createParts(options: PartsOptions): Parts {
       const ending = name === undefined ? [...all.values()].reverse() : [all.get(name)];
       // Halt all first, so that no part checks something that another is stopping.
       const halting = Promise.all(ending.map(async (part) => await part?.halt()));
-      await endsInTime(halting, { timers: options.timers, timeoutMs: STOP_MS });
+      await finishesInTime(halting, { timers: options.timers, timeoutMs: STOP_MS });
       for (const part of ending) await part?.stop();
     },
   };
@@ -131,7 +131,7 @@ class LivePart {
 
   async #live(): Promise<void> {
     const { signal } = this.#stopping;
-    if (this.#needed !== undefined) await endsInTime(this.#needed.up, { signal });
+    if (this.#needed !== undefined) await finishesInTime(this.#needed.up, { signal });
     for (let failures = 0; !signal.aborted;) {
       const why = await this.#try(signal);
       failures = why === undefined ? 0 : failures + 1;

@@ -40,14 +40,14 @@ async function readInChildProcess(settings: Configured): Promise<LoadedCatalog> 
     serialization: "advanced",
     stdio: ["ignore", "ignore", "ignore", "ipc"],
   });
-  const ended = new AbortController();
-  child.once("exit", (code) => ended.abort(new Error(`it ended with ${code ?? "a signal"}`)));
+  const controller = new AbortController();
+  child.once("exit", (code) => controller.abort(new Error(`it ended with ${code ?? "a signal"}`)));
   const kill = (): void => void child.kill("SIGKILL");
   const timer = setTimeout(kill, CHILD_TIMEOUT_MS);
   process.on("exit", kill);
   try {
     child.send(settings);
-    const [catalog] = (await once(child, "message", { signal: ended.signal })) as [LoadedCatalog];
+    const [catalog] = (await once(child, "message", { signal: controller.signal })) as [LoadedCatalog];
     return catalog;
   } finally {
     clearTimeout(timer);

@@ -56,7 +56,7 @@ function resultOf(result: object | string): CallToolResult {
   return { content: [{ type: "text", text }] };
 }
 
-/** Speaks the protocol on this process's standard input and output. Returns the function that ends it. */
+/** Speaks the protocol on this process's standard input and output. Returns the function that stops it. */
 export function serveOnStdio(reach: Reach, who: () => Promise<Actor>): () => Promise<void> {
   const served = serveStdio(() => createAssistantServer(reach, who));
   return async () => await served.close();

@@ -85,7 +85,7 @@ export function makeRevocationList(parts: ListParts): RevocationList {
     const accessor = living.get(actor.accessor);
     return accessor === undefined || accessor === own ? [] : [{ accessor, actor }];
   });
-  const ended = wanted.filter(({ accessor }) => living.get(accessor) === undefined);
+  const withoutLiveToken = wanted.filter(({ accessor }) => living.get(accessor) === undefined);
   return {
     format: REVOCATION_LIST_FORMAT,
     cluster,
@@ -95,7 +95,7 @@ export function makeRevocationList(parts: ListParts): RevocationList {
     items: alive
       .slice(0, MOST_ITEMS)
       .map(({ accessor, actor }, index) => ({ id: index + 1, accessor, ...listed(actor) })),
-    unresolved: ended.slice(0, MOST_ITEMS).map(listed),
+    unresolved: withoutLiveToken.slice(0, MOST_ITEMS).map(listed),
   };
 }
 

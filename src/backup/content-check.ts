@@ -3,16 +3,16 @@ import { Archived } from "../cloud/object-failures.ts";
 import { SMALLEST_BYTES, type BackupObject, type Doubt, type Findings, type Flaw } from "./listing.ts";
 import { packingOf } from "./snapshot/unpack.ts";
 
-export type Ends = { readonly first: Uint8Array; readonly last: Uint8Array };
+export type HeadAndTail = { readonly first: Uint8Array; readonly last: Uint8Array };
 
 /** Undefined if reading is not permitted. Throws `Archived`, and on a temporary failure. */
-type ReadEnds = (object: BackupObject) => Promise<Ends | undefined>;
+type ReadHeadAndTail = (object: BackupObject) => Promise<HeadAndTail | undefined>;
 
 /** Enough to unpack the name of the first file in a gzipped tar. */
 export const FIRST_BYTES = SMALLEST_BYTES;
 export const LAST_BYTES = 4;
 
-export type ContentCheck = (objects: readonly BackupObject[], readEnds: ReadEnds) => Promise<Findings>;
+export type ContentCheck = (objects: readonly BackupObject[], readHeadAndTail: ReadHeadAndTail) => Promise<Findings>;
 
 /** What the first and last bytes reveal. `packed` may hold a snapshot; `other` is encrypted, or in another format. */
 type Form = "whole" | "packed" | "cut-off" | "error" | "text" | "other" | "denied" | "archived";
@@ -24,7 +24,7 @@ const RETRY_EVERY = 12;
 export function createContentCheck(suffix: string, isOpaque = false): ContentCheck {
   let known: ReadonlyMap<string, Form | undefined> = new Map();
   let listings = 0;
-  return async (objects, readEnds) => {
+  return async (objects, readHeadAndTail) => {
     listings += 1;
     const forms = new Map<string, Form | undefined>();
     // One at a time, so that a hung disk blocks one of libuv's threads and not all of them.
@@ -33,7 +33,7 @@ export function createContentCheck(suffix: string, isOpaque = false): ContentChe
       const cached = known.get(key);
       const isDue =
         cached === undefined || ((cached === "denied" || cached === "archived") && listings % RETRY_EVERY === 0);
-      forms.set(key, isDue ? await readForm(object, readEnds) : cached);
+      forms.set(key, isDue ? await readForm(object, readHeadAndTail) : cached);
     }
     known = forms;
     return findingsOf(
@@ -61,9 +61,9 @@ function findingsOf(objects: readonly BackupObject[], forms: readonly (Form | un
 }
 
 /** Undefined after a temporary failure; the next listing retries. */
-async function readForm(object: BackupObject, readEnds: ReadEnds): Promise<Form | undefined> {
+async function readForm(object: BackupObject, readHeadAndTail: ReadHeadAndTail): Promise<Form | undefined> {
   try {
-    return formOf(await readEnds(object));
+    return formOf(await readHeadAndTail(object));
   } catch (error) {
     return error instanceof Archived ? "archived" : undefined;
   }
@@ -82,9 +82,9 @@ function flawOf(form: Form | undefined, isUsual: boolean): Flaw | undefined {
 const TAR_BLOCK = 512;
 
 /** A snapshot is a gzipped tar. A gzip ends with the unpacked length, which for a tar is a multiple of 512. */
-function formOf(ends: Ends | undefined): Form {
-  if (ends === undefined) return "denied";
-  const { first, last } = ends;
+function formOf(headAndTail: HeadAndTail | undefined): Form {
+  if (headAndTail === undefined) return "denied";
+  const { first, last } = headAndTail;
   if (packingOf(Buffer.from(first)) !== undefined) return "packed";
   if (first[0] === 0x1f && first[1] === 0x8b) {
     if (holdsOtherFormat(first)) return "other";

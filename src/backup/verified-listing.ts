@@ -33,10 +33,12 @@ export function applyVerifications(
   const [newest] = counted;
   const newer = newest === undefined ? all : all.slice(0, listing.recent.indexOf(newest.object));
   const brokenSince = [...(listing.brokenSince ?? []), ...newer.flatMap(toBroken)];
-  const { doubt: doubtOfEnds, ...rest } = withOnly(listing, recent);
+  const { doubt: contentCheckDoubt, ...rest } = withOnly(listing, recent);
   const result = newest?.verification.result ?? "pending";
   const doubt =
-    (result === "pending" || doubtOfEnds === "archived") && newer.length === 0 ? doubtOfEnds : DOUBTS[result];
+    (result === "pending" || contentCheckDoubt === "archived") && newer.length === 0
+      ? contentCheckDoubt
+      : DOUBTS[result];
   return {
     ...rest,
     ...(brokenSince.length === 0 ? {} : { brokenSince }),

@@ -64,7 +64,7 @@ export function createVerifier(options: VerifierOptions): Verifier {
   let underWay: Promise<void> | undefined;
   const verifyListing = async (listing: BackupListing): Promise<void> => {
     for (const object of listing.recent) {
-      const { result } = await attempt(object, excuseOfEnds(object, listing, options.clock.now()));
+      const { result } = await attempt(object, skipReasonOf(object, listing, options.clock.now()));
       if (stopping.signal.aborted || result !== "damaged") return;
     }
   };
@@ -157,10 +157,11 @@ function remember(known: Map<string, Verification>, key: string, verification: V
 }
 
 /**
- * Why the listing's look at the first and last bytes makes a read useless now. A denied read would be audited at every
- * listing, and a file that still grows would use up the budget. A packed one is read at once: that is what its ends always look like.
+ * Why the listing's check of the first and last bytes makes a read useless now. A denied read would be audited at every
+ * listing, and a file that still grows would use up the budget. A packed one is read at once: its first and last bytes
+ * never look like a snapshot's.
  */
-function excuseOfEnds(
+function skipReasonOf(
   object: BackupObject,
   { newest, doubt, isPacked }: BackupListing,
   now: Timestamp,

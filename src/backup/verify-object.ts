@@ -57,7 +57,7 @@ export async function verifyObject(object: BackupObject, reading: Reading): Prom
     if (error instanceof NotWhole) return classifyFinding(error);
     return { result: "unreadable", why: stalling.signal.aborted ? stalled : toFailure(error).message };
   } finally {
-    // Also ends the download of an object that was found damaged half-way.
+    // Also aborts the download of an object that was found damaged half-way.
     stalling.abort();
     stop.removeEventListener("abort", disarm);
     cancel();

@@ -10,7 +10,7 @@ import type { VerifiedListing } from "./verified-listing.ts";
 import type { Verifier } from "./verifier.ts";
 
 export type BackupState = {
-  /** Undefined if the last listing failed, and until the first has ended. */
+  /** Undefined if the last listing failed, and until the first has finished. */
   readonly listing: VerifiedListing | undefined;
   readonly failure: Failure | undefined;
   /** When the last successful listing began. */
@@ -129,9 +129,9 @@ function listWithTimeout({ name, list }: BackupDestination, timers: Timers) {
   let unfinished = false;
   return async (stop: AbortSignal): Promise<BackupListing> => {
     if (unfinished) throw tooSlow(name, "an earlier listing still hangs");
-    const ends = new AbortController();
+    const controller = new AbortController();
     unfinished = true;
-    const listing = list(ends.signal).finally(() => {
+    const listing = list(controller.signal).finally(() => {
       unfinished = false;
     });
     try {
@@ -140,7 +140,7 @@ function listWithTimeout({ name, list }: BackupDestination, timers: Timers) {
         throw tooSlow(name, cause === "timeout" ? took : "sealwatch stops");
       });
     } finally {
-      ends.abort();
+      controller.abort();
     }
   };
 }

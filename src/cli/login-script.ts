@@ -141,7 +141,7 @@ function roleCommands(
   ];
 }
 
-/** sealwatch renews this token, and logs in again when it has ended. The `default` policy lets it renew. */
+/** sealwatch renews this token, and logs in again when it has expired. The `default` policy lets it renew. */
 const RENEWABLE_TOKEN = "token_ttl=1h token_max_ttl=24h token_no_default_policy=false token_type=service";
 
 /** It lives for one approved call. Tokens with a number of uses, and batch tokens, mint nothing. */

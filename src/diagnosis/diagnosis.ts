@@ -1,5 +1,5 @@
 import { cacheAge, type Clock, type Timestamp } from "../lib/clock.ts";
-import { endsInTime } from "../lib/deadline.ts";
+import { finishesInTime } from "../lib/deadline.ts";
 import { toFailure, type Failure, type FailureReason } from "../lib/failure.ts";
 import { quorum } from "../lib/raft.ts";
 import type { PolicyRule } from "../lib/vault-policy.ts";
@@ -144,7 +144,7 @@ type Remembered = {
 async function readFacts(reads: FactReads, remembered: Remembered): Promise<Seen["facts"]> {
   const readings = new Map<FactName, Reading<unknown>>(NAMES.map((name) => [name, { unknown: NO_TIME_LEFT }]));
   const reading = NAMES.map(async (name) => readings.set(name, await readFact(name, reads, remembered)));
-  await endsInTime(Promise.all(reading), { signal: reads.signal });
+  await finishesInTime(Promise.all(reading), { signal: reads.signal });
   return Object.fromEntries(readings) as Seen["facts"];
 }
 
@@ -272,8 +272,8 @@ export const SLOW_READ_TIMEOUT_MS = 45_000;
 /** An older result says nothing about the present. */
 const SLOW_READ_MAX_AGE_MS = 120_000;
 
-type Ended = { readonly at: Timestamp; readonly reading: Reading<unknown> };
-type Question = { isUnderWay: boolean; ended: Ended | undefined };
+type SlowReadResult = { readonly at: Timestamp; readonly reading: Reading<unknown> };
+type Question = { isUnderWay: boolean; ended: SlowReadResult | undefined };
 
 /** At most one slow read per name and cluster is in flight. */
 export function createSlowReads(): (cluster: string, clock: Clock) => SlowRead {

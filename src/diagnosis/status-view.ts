@@ -156,7 +156,7 @@ function notCheckedLine({ unknown, unchecked = [], alerts, lead }: Evaluation): 
   return parts.length === 0 || lead.by !== "itself" ? "" : `not checked: ${parts.join("; ")}`;
 }
 
-/** An alert ends after its problem, and Alertmanager never sends the end of one that it has inhibited meanwhile. */
+/** An alert resolves after its problem, and Alertmanager never sends the resolution of one that it has inhibited meanwhile. */
 function isRefuted(alert: string, { unknown }: Evaluation): boolean {
   const behind = PROBLEMS.filter((problem) => isBehind(alert, problem) && problem.hasOwnRule !== true);
   return behind.length > 0 && behind.every(({ name }) => unknown.every((each) => each.name !== name));

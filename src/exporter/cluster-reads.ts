@@ -83,8 +83,8 @@ export function createReads(cluster: VaultCluster, wanted: ReadOptions): Cluster
     },
     auditedRead: once(async () => {
       const node = await active();
-      const ended = await readAudited(node, clock, callBudget(limits, SHARE));
-      return { ...ended, ms: pacing.got.get(readName(node.name, tokenLookupSelf))?.tookMs ?? ended.ms };
+      const result = await readAudited(node, clock, callBudget(limits, SHARE));
+      return { ...result, ms: pacing.got.get(readName(node.name, tokenLookupSelf))?.tookMs ?? result.ms };
     }),
   };
   return reads;

@@ -11,11 +11,11 @@ type CollectorLife = {
 /** A stopped collector is not restarted in this process, because its data would have an invisible gap. */
 export function createCollectorLife(collectors: readonly Collector[], logger: Logger): CollectorLife {
   const working = new Map<string, () => Promise<void>>();
-  const ended = new Map<string, Promise<void>>();
+  const stopped = new Map<string, Promise<void>>();
 
   const begin = ({ name, background }: Collector): void => {
     if (background === undefined) return;
-    if (ended.has(name)) {
+    if (stopped.has(name)) {
       logger.warn("a collector that was switched off needs a restart to work again", { collector: name });
       return;
     }
@@ -26,7 +26,7 @@ export function createCollectorLife(collectors: readonly Collector[], logger: Lo
     const stop = working.get(name);
     if (stop === undefined) return;
     working.delete(name);
-    ended.set(name, stop());
+    stopped.set(name, stop());
   };
 
   return {
@@ -37,7 +37,7 @@ export function createCollectorLife(collectors: readonly Collector[], logger: Lo
     },
     stop: async () => {
       for (const name of working.keys()) end(name);
-      await Promise.all(ended.values());
+      await Promise.all(stopped.values());
     },
   };
 }

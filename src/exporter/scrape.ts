@@ -1,6 +1,6 @@
 import type { Deadline } from "../diagnosis/call-budget.ts";
 import type { Clock, Timestamp } from "../lib/clock.ts";
-import { endsInTime, untilAborted } from "../lib/deadline.ts";
+import { finishesInTime, untilAborted } from "../lib/deadline.ts";
 import { toFailure, type Failure, type FailureReason } from "../lib/failure.ts";
 import type { Logger } from "../lib/logger.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
@@ -164,7 +164,7 @@ async function collectInTime(collector: Collector, context: CollectContext): Pro
   const { name, graceMs } = collector;
   const { cluster, signal } = context;
   const work = collector.collect(context);
-  const needsGrace = graceMs !== undefined && !(await endsInTime(work, { signal }));
+  const needsGrace = graceMs !== undefined && !(await finishesInTime(work, { signal }));
   const what = `cannot finish collector ${name} on ${cluster.name}`;
   return await untilAborted(work, needsGrace ? AbortSignal.timeout(graceMs) : signal, what);
 }

@@ -51,13 +51,13 @@ async function tryKey(name: string, roundTrip: NonNullable<Key["roundTrip"]>, op
 
 /** Does not wait for a call that ignores its signal, as one does while it fetches credentials. */
 async function callKms<T>(what: string, call: (signal: AbortSignal) => Promise<T>, options: ReadOptions): Promise<T> {
-  const ends = new AbortController();
+  const controller = new AbortController();
   try {
-    return await withDeadline(call(ends.signal), options, () => {
+    return await withDeadline(call(controller.signal), options, () => {
       const message = `cannot ${what}: no answer within ${formatDuration(options.timeoutMs)}; check that its KMS can be reached from here`;
       throw new FailureError({ reason: "timeout", retryable: true, message });
     });
   } finally {
-    ends.abort();
+    controller.abort();
   }
 }

@@ -11,7 +11,7 @@ export type KeyWatch = {
   readonly cluster: string;
   readonly key: string;
   readonly provider: Provider;
-  /** The last read only: after a failure the state is unknown, not as it was. Empty until the first has ended. */
+  /** The last read only: after a failure the state is unknown, not as it was. Empty until the first has finished. */
   readonly reading: () => KeyReading;
   readonly report: () => KeyReport;
   /** All that went wrong in that read. */

@@ -94,10 +94,10 @@ function containerOf({ spec, status = {} }: V1Pod, wanted: string | undefined) {
 
 function troubleOf(pod: V1PodStatus, { state = {}, lastState = {} }: Partial<V1ContainerStatus> = {}) {
   const scheduling = pod.conditions?.find((each) => each.type === "PodScheduled" && each.status === "False");
-  const ended = state.terminated ?? lastState.terminated;
+  const terminated = state.terminated ?? lastState.terminated;
   return {
     waiting: (state.waiting ?? scheduling ?? pod).reason ?? "",
-    lastExit: ended && { code: ended.exitCode, reason: ended.reason ?? "" },
+    lastExit: terminated && { code: terminated.exitCode, reason: terminated.reason ?? "" },
   };
 }
 

@@ -36,8 +36,8 @@ export async function withDeadline<T, Late>(
   }
 }
 
-/** Whether the work ended before the deadline. Throws if it failed by then. */
-export async function endsInTime(work: Promise<unknown>, deadline: Deadline): Promise<boolean> {
+/** Whether the work finished before the deadline. Throws if it failed by then. */
+export async function finishesInTime(work: Promise<unknown>, deadline: Deadline): Promise<boolean> {
   return await withDeadline(
     work.then(() => true),
     deadline,

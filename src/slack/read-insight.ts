@@ -195,9 +195,9 @@ async function drillOf(
   runs: Pick<RunService, "summaries">,
 ): Promise<DrillFacts> {
   const past = await runs.summaries({ open: false, runbook: rule.runbook, limit: MOST_PAST_RUNS });
-  const ends = past.flatMap(({ summary: { drill, state, finishedAt } }) =>
+  const finishTimes = past.flatMap(({ summary: { drill, state, finishedAt } }) =>
     drill && state === "resolved" && finishedAt !== undefined ? [finishedAt] : [],
   );
-  const lastAt = ends.length === 0 ? undefined : Math.max(...ends);
+  const lastAt = finishTimes.length === 0 ? undefined : Math.max(...finishTimes);
   return { ...rule, lastAt, dueAt: lastAt === undefined ? undefined : lastAt + rule.everyMs };
 }

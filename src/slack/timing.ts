@@ -1,5 +1,5 @@
 import { wait } from "../lib/clock.ts";
-import { endsInTime } from "../lib/deadline.ts";
+import { finishesInTime } from "../lib/deadline.ts";
 import { realTimers } from "../lib/wire/real-timers.ts";
 
 /** Resolves early, without an error, if the signal aborts. Tests pass one that does not wait. */
@@ -7,7 +7,7 @@ export type Delay = (milliseconds: number, signal: AbortSignal) => Promise<void>
 
 export const realDelay: Delay = async (milliseconds, signal) => await wait(milliseconds, realTimers, signal);
 
-/** `endsInTime` on real time: Slack's three seconds pass whatever clock the bot has. */
+/** `finishesInTime` on real time: Slack's three seconds pass whatever clock the bot has. */
 export function within(timeoutMs: number, work: Promise<unknown>): Promise<boolean> {
-  return endsInTime(work, { timers: realTimers, timeoutMs });
+  return finishesInTime(work, { timers: realTimers, timeoutMs });
 }

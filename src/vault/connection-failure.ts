@@ -14,7 +14,7 @@ const ADVICE = {
   "not-http": "check the port: 8201 is the cluster's own",
 };
 
-const ENDED_ADVICE =
+const CONNECTION_CLOSED_ADVICE =
   "check whether the server restarted, or refuses our client certificate (tls.certFile): it reads the CA of these only at its start";
 
 /** These are about our own machine, network, resolver or connection pool, and say nothing about the server. */
@@ -41,7 +41,7 @@ function explain(call: Call, limits: Limits, error: unknown): Explanation {
     };
   }
   const obstacle = handshake ?? obstacleOf(call, code);
-  const known = { reason, why, advice: obstacle === "connection-ended" ? ENDED_ADVICE : advice, obstacle };
+  const known = { reason, why, advice: obstacle === "connection-ended" ? CONNECTION_CLOSED_ADVICE : advice, obstacle };
   if (isUnsent) return { ...known, retryable: true };
   if (cause === "broken" || cause === "not-http") return uncertain(call, known);
   const tls = code.startsWith("ERR_SSL_") || code.startsWith("ERR_TLS_");

@@ -101,9 +101,9 @@ async function sendOnOld<T>(send: Send<T>, attempt: Attempt): Promise<T> {
   const isStatus = vaultRequest.token === "none";
   const begunAt = clock.now();
   const first = send(old, {});
-  const ended = outcomeOf(first);
+  const firstOutcome = outcomeOf(first);
   const patience = isStatus ? { timeoutMs: Math.min(HEDGE_AFTER_MS, (timeoutMs ?? Infinity) / 2) } : {};
-  const outcome = await withinCall(ended, patience, vaultRequest.path, timers).catch(() => undefined);
+  const outcome = await withinCall(firstOutcome, patience, vaultRequest.path, timers).catch(() => undefined);
   if (outcome === "timeout") retire();
   if (outcome !== undefined && outcome !== "unreachable") return await first;
   retire();

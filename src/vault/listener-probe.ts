@@ -71,8 +71,8 @@ function timeLaps(socket: Socket, host: string): () => Omit<ListenerProbe, "cert
   });
 }
 
-function between(begun: number | undefined, ended: number | undefined): number | undefined {
-  return begun === undefined || ended === undefined ? undefined : ended - begun;
+function between(begun: number | undefined, end: number | undefined): number | undefined {
+  return begun === undefined || end === undefined ? undefined : end - begun;
 }
 
 /** Waits until the connection is made, fails or is aborted. At the timeout the socket is destroyed in any state. */

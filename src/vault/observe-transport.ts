@@ -30,11 +30,11 @@ export function observeTransport(transport: VaultTransport, observe: ObserveCall
     ...transport,
     request: async (request) => {
       const end = begin(request);
-      return await ended(transport.request(request), end, endOfResponse);
+      return await reportEnd(transport.request(request), end, endOfResponse);
     },
     stream: async (request) => {
       const end = begin({ ...request, method: "GET" });
-      const stream = await ended(transport.stream(request), end);
+      const stream = await reportEnd(transport.stream(request), end);
       return { ...stream, body: counted(stream, end) };
     },
   };
@@ -42,7 +42,7 @@ export function observeTransport(transport: VaultTransport, observe: ObserveCall
 
 type End = ReturnType<ObserveCall>;
 
-async function ended<T>(call: Promise<T>, end: End, endOf?: (response: T) => CallEnd): Promise<T> {
+async function reportEnd<T>(call: Promise<T>, end: End, endOf?: (response: T) => CallEnd): Promise<T> {
   try {
     const response = await call;
     if (endOf !== undefined) end(endOf(response));

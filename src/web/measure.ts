@@ -5,7 +5,7 @@ import type { Collector } from "../exporter/collector.ts";
 import { collect } from "../exporter/scrape.ts";
 import { VITAL_COLLECTORS, type Vitals } from "../exporter/vitals.ts";
 import { cacheAge, type Clock, type Timers, type Timestamp } from "../lib/clock.ts";
-import { endsInTime } from "../lib/deadline.ts";
+import { finishesInTime } from "../lib/deadline.ts";
 import type { VaultCluster } from "../vault/cluster.ts";
 import type { Sources } from "./sources.ts";
 
@@ -43,7 +43,7 @@ export function createMeasure(options: MeasureOptions): NonNullable<Sources["mea
     return due;
   };
   return async (cluster, view) => {
-    if (isDue(view, clock.now())) await endsInTime(renew(cluster), { timers, timeoutMs: PATIENCE_MS });
+    if (isDue(view, clock.now())) await finishesInTime(renew(cluster), { timers, timeoutMs: PATIENCE_MS });
     const siblings = watches.filter((watch) => watch.cluster === cluster.name);
     const around = { siblings, committedIndex: undefined, now: clock.now() };
     return { vitals: vitals.of(cluster.name), backups: siblings.map((watch) => backupFacts(watch, around)) };

@@ -46,7 +46,7 @@ describe("bad input", () => {
     file: () => string;
     change: (text: string) => string;
     command: (file: string) => string[];
-    /** A server starts with the good runbooks: only a configuration without any good cluster ends it. */
+    /** A server starts with the good runbooks: only a configuration without any good cluster makes it exit. */
     alsoRefusedBy: readonly string[];
     says: RegExp;
   }[] = [

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, it, jest } from "@jest/globals";
 import { shellLines, type Written } from "../repository/markdown-commands.ts";
 import { whoRuns } from "../repository/who-runs.ts";
 import { describeWith } from "../support/real.ts";
-import { openReaderShell, type Ended, type ReaderShell } from "./reader-shell.ts";
+import { openReaderShell, type CommandResult, type ReaderShell } from "./reader-shell.ts";
 
 /*
  * Gives the shell lines of the Markdown files to a shell, in their order, beside a real Vault.
@@ -51,9 +51,9 @@ describeWith(NEEDS, "the commands of the manuals", () => {
     async (written) => {
       const how = { cwd: folderOf(written), until: saysOf(GOES_ON, written.line) };
 
-      const ended = await shell.run(await fill(shorten(written.line)), how);
+      const result = await shell.run(await fill(shorten(written.line)), how);
 
-      expect(evaluate(written.line, ended)).toBe("it works");
+      expect(evaluate(written.line, result)).toBe("it works");
     },
   );
 
@@ -95,7 +95,7 @@ function inItsShell(line: string): string {
   return `${line} && complete -p sealwatch`;
 }
 
-function evaluate(line: string, { code, said }: Ended): string {
+function evaluate(line: string, { code, said }: CommandResult): string {
   const fault = saysOf(FINDS_FAULT, line);
   const works = fault === undefined ? code === 0 : code === 1 && fault.test(said);
   return works ? "it works" : `exit code ${code}: ${said}`;

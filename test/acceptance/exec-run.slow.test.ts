@@ -117,7 +117,7 @@ describeWith(["openbao", "openssl"], "a run that has a configured program do its
     for (const secret of world.secrets()) expect(stored.includes(secret)).toBe(false);
   });
 
-  it("does not run one again that ended badly, until people agree anew", async () => {
+  it("does not rerun a failed program without a new approval", async () => {
     await using world = await startDrill({ nodes: 1 }, site(BROKEN));
     const { cluster, directory } = world;
     const [node] = cluster.nodes as readonly [OpenBaoNode];

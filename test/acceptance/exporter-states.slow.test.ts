@@ -240,17 +240,17 @@ describeWith(["openbao", "openssl", "prometheus"], "the exporter through the sta
     await expectState("all-unsealed", parts({ leader: await bao.activeNode() }));
   });
 
-  it("a certificate that ends soon says when", async () => {
-    const ends = (page: string) =>
+  it("reports the expiry of a certificate that expires soon", async () => {
+    const expiries = (page: string) =>
       Number(
         /^sealwatch_node_certificate_not_after_timestamp_seconds\{.*vault_node="vault-2"\} (?<at>\S+)$/mu.exec(page)
           ?.groups?.["at"],
       );
-    const before = ends(await scrape());
+    const before = expiries(await scrape());
     await renewCertificate(third(), bao.caFile);
 
     const after = await waitFor("the new certificate", async () => {
-      const seen = ends(await scrape());
+      const seen = expiries(await scrape());
       return seen === before ? undefined : seen;
     });
     expect(after - Date.now() / 1000).toBeLessThan(24 * 3600);

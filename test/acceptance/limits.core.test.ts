@@ -150,7 +150,7 @@ describe("responses that an SDK parses, with a heap of 256 MB", () => {
   };
 
   it.each(Object.entries(BUCKETS))(
-    "%s: no listing ends the process",
+    "%s: no listing crashes the process",
     async (kind, { settings, bodies }) => {
       for (const body of bodies()) {
         await using server = await serve(() => body);

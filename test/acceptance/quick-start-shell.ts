@@ -3,7 +3,7 @@ import { once } from "node:events";
 
 export type Account = { readonly cwd: string; readonly env: NodeJS.ProcessEnv; readonly uid?: number | undefined };
 
-/** A command line that runs, in a process group of its own. Disposal ends all that it started. */
+/** A command line that runs, in a process group of its own. Disposal kills all that it started. */
 export type Started = AsyncDisposable & { readonly said: () => string; readonly ended: Promise<number | null> };
 
 export function startLine(line: string, { cwd, env, uid }: Account): Started {

@@ -18,7 +18,7 @@ export type ReaderShell = AsyncDisposable & {
   readonly vault: OpenBaoCluster;
   /** A copy of the repository, so that no command writes into the one that other tests read. */
   readonly checkout: string;
-  readonly run: (line: string, how?: How) => Promise<Ended>;
+  readonly run: (line: string, how?: How) => Promise<CommandResult>;
 };
 
 type How = {
@@ -28,9 +28,9 @@ type How = {
   readonly until?: RegExp | undefined;
 };
 
-export type Ended = { readonly code: number | null; readonly said: string };
+export type CommandResult = { readonly code: number | null; readonly said: string };
 
-/** Only ends what hangs. */
+/** Only kills commands that hang. */
 const HANGS_MS = 300_000;
 
 export async function openReaderShell(): Promise<ReaderShell> {
@@ -79,7 +79,7 @@ async function prepare(run: ReaderShell["run"], lines: readonly string[]): Promi
 }
 
 /** In a process group of its own, so that a signal reaches all that the line started. */
-async function runBash(line: string, cwd: string, env: NodeJS.ProcessEnv, until?: RegExp): Promise<Ended> {
+async function runBash(line: string, cwd: string, env: NodeJS.ProcessEnv, until?: RegExp): Promise<CommandResult> {
   const child = spawn("bash", ["-o", "pipefail", "-c", line], {
     cwd,
     env,
@@ -90,7 +90,7 @@ async function runBash(line: string, cwd: string, env: NodeJS.ProcessEnv, until?
     try {
       if (child.pid !== undefined) process.kill(-child.pid, signal);
     } catch {
-      // It has ended by itself.
+      // It has already exited.
     }
   };
   let said = "";

@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import type { OpenBaoNode } from "../../src/demo/openbao/openbao.ts";
 
-/** Gives a running node of a sandbox cluster another certificate, which ends in a day, and has it taken up (SIGHUP). */
+/** Gives a running node of a sandbox cluster another certificate, which expires in a day, and makes it reload (SIGHUP). */
 export async function renewCertificate(node: OpenBaoNode, caFile: string): Promise<void> {
   const folder = dirname(caFile);
   const file = (extension: string): string => join(folder, `${node.name}.${extension}`);

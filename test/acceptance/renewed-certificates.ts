@@ -1,7 +1,7 @@
 /*
- * `node test/acceptance/renewed-certificates.ts vault|openbao [MINUTES]`: runs `serve` beside three real nodes that demand a client
- * certificate. Every certificate lives 60 seconds and is renewed every 30, the nodes' by a new authority each time. Ends with 1 when a node
- * was down, a collector failed, or a node refused a connection.
+ * `node test/acceptance/renewed-certificates.ts vault|openbao [MINUTES]`: runs `serve` beside three real nodes that
+ * demand a client certificate. Every certificate lives 60 seconds and is renewed every 30, the nodes' by a new CA each
+ * time. Exits with 1 when a node was down, a collector failed, or a node refused a connection.
  */
 import { appendFile, copyFile, readFile, rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";

@@ -10,7 +10,7 @@ export type ServedProcess = AsyncDisposable & {
   readonly pid: number | undefined;
   /** Everything that it wrote. */
   readonly output: () => string;
-  /** Ends it and waits for its end. */
+  /** Sends the signal and waits for the process to exit. */
   readonly kill: (signal: "SIGTERM" | "SIGKILL") => Promise<void>;
   /** Makes it reload the configuration and the runbooks. */
   readonly hangUp: () => void;
@@ -61,7 +61,7 @@ async function isWhole(address: string): Promise<true> {
 
 async function end(child: ChildProcess, signal: NodeJS.Signals): Promise<void> {
   if (child.exitCode !== null || child.signalCode !== null) return;
-  const ended = once(child, "exit");
+  const exited = once(child, "exit");
   child.kill(signal);
-  await ended;
+  await exited;
 }

@@ -65,7 +65,7 @@ describeWith(["postgresql"], "a rolling restart of two replicas in the middle of
   }, 360_000);
 });
 
-/** Each replacement but the first ends the sender, and the replica that takes over has made no edit yet. */
+/** Each replacement but the first stops the sender, and the replica that takes over has made no edit yet. */
 function allowedMs({ slack, took }: RollingWorld, { ms, until }: Untrue): number {
   const began = until - ms;
   const takenOverAt = took.slice(1).findLast(({ at, end }) => at + end <= began)?.at ?? 0;

@@ -35,8 +35,8 @@ describe("a configured program", () => {
   it("gets its arguments as they are: no shell reads them", async () => {
     await using directory = await temporaryDirectory();
     const args = ["$(touch bad)", "; touch bad", "`touch bad`", "a b", "", "*", "$HOME", "--", "'\""];
-    const ended = await run(`for each in "$@"; do printf '<%s>' "$each"; done; ls`, directory.path, { args });
-    expect(ended).toMatchObject({
+    const exit = await run(`for each in "$@"; do printf '<%s>' "$each"; done; ls`, directory.path, { args });
+    expect(exit).toMatchObject({
       exitCode: 0,
       endedBy: "",
       timedOut: false,
@@ -90,8 +90,8 @@ describe("a configured program", () => {
     await using directory = await temporaryDirectory();
     const child = join(directory.path, "child");
     const script = `trap '' TERM\n(trap '' TERM; echo "$$" >/dev/null; sh -c 'trap "" TERM; echo $$ > ${child}; while :; do sleep 1; done') &\nwhile :; do sleep 1; done`;
-    const ended = await run(script, directory.path, { timeoutMs: 1000 });
-    expect(ended).toMatchObject({ exitCode: -1, endedBy: "SIGKILL", timedOut: true });
+    const exit = await run(script, directory.path, { timeoutMs: 1000 });
+    expect(exit).toMatchObject({ exitCode: -1, endedBy: "SIGKILL", timedOut: true });
     const pid = await pidIn(child);
     await waitFor("the end of the child", async () => (isRunning(pid) ? undefined : true));
   });
@@ -99,20 +99,18 @@ describe("a configured program", () => {
   it("gets SIGTERM first", async () => {
     await using directory = await temporaryDirectory();
     const script = "trap 'echo tidied; exit 4' TERM\nwhile :; do sleep 0.1; done";
-    const ended = await run(script, directory.path, { timeoutMs: 1000 });
-    expect(ended).toMatchObject({ exitCode: 4, timedOut: true, output: expect.stringContaining("tidied\n") });
+    const exit = await run(script, directory.path, { timeoutMs: 1000 });
+    expect(exit).toMatchObject({ exitCode: 4, timedOut: true, output: expect.stringContaining("tidied\n") });
   });
 
-  it("is ended when the run is aborted", async () => {
+  it("is terminated when the run is aborted", async () => {
     await using directory = await temporaryDirectory();
     const began = join(directory.path, "began");
     const abort = new AbortController();
-    const ended = settle(
-      run(`echo $$ > ${began}\nwhile :; do sleep 1; done`, directory.path, { signal: abort.signal }),
-    );
+    const exit = settle(run(`echo $$ > ${began}\nwhile :; do sleep 1; done`, directory.path, { signal: abort.signal }));
     await waitFor("its begin", async () => ((await written(began)) ? true : undefined));
     abort.abort();
-    expect(await ended).toMatchObject({ reason: "aborted", message: expect.stringContaining("check what it did") });
+    expect(await exit).toMatchObject({ reason: "aborted", message: expect.stringContaining("check what it did") });
     const pid = await pidIn(began);
     await waitFor("its end", async () => (isRunning(pid) ? undefined : true));
   });
@@ -120,8 +118,8 @@ describe("a configured program", () => {
   it("may leave something running that it started, which is not waited for", async () => {
     await using directory = await temporaryDirectory();
     const daemon = join(directory.path, "daemon");
-    const ended = await run(`sleep 60 &\necho $! > ${daemon}\necho started`, directory.path);
-    expect(ended).toMatchObject({ exitCode: 0, timedOut: false, output: "started\n" });
+    const exit = await run(`sleep 60 &\necho $! > ${daemon}\necho started`, directory.path);
+    expect(exit).toMatchObject({ exitCode: 0, timedOut: false, output: "started\n" });
     const pid = await pidIn(daemon);
     expect(isRunning(pid)).toBe(true);
     process.kill(pid, "SIGKILL");
@@ -136,15 +134,15 @@ describe("a configured program", () => {
     await writeFile(join(directory.path, "text"), "#!/bin/sh\ntouch began\n", { mode: 0o600 });
     const program = join(directory.path, file);
     const { signal } = new AbortController();
-    const ended = runProcess({ argv: [program], directory: "/", timeoutMs: 1000, timers: systemTimers, signal });
+    const exit = runProcess({ argv: [program], directory: "/", timeoutMs: 1000, timers: systemTimers, signal });
     const message = expect.stringContaining(`cannot run ${program}`);
-    expect(await settle(ended)).toMatchObject({ reason: "refused", message });
+    expect(await settle(exit)).toMatchObject({ reason: "refused", message });
   });
 
   it("is not begun when the run was aborted before", async () => {
     await using directory = await temporaryDirectory();
-    const ended = run("touch began", directory.path, { signal: AbortSignal.abort() });
-    expect(await settle(ended)).toMatchObject({ reason: "aborted" });
+    const exit = run("touch began", directory.path, { signal: AbortSignal.abort() });
+    expect(await settle(exit)).toMatchObject({ reason: "aborted" });
     expect(await written(join(directory.path, "began"))).toBe(false);
   });
 });

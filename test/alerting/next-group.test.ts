@@ -108,7 +108,7 @@ describe("a group that was resolved in minute 10", () => {
   });
 });
 
-function ended(node: string, minute: number, endMinute: number): AlertFact {
+function resolvedAlert(node: string, minute: number, endMinute: number): AlertFact {
   return { ...alert(node, minute, "resolved"), endsAt: endMinute * MINUTE };
 }
 
@@ -133,22 +133,22 @@ describe("a pair of Alertmanagers that both send, each with the times of its own
   });
 
   it("makes one end, which the slower side's last repeat does not undo", () => {
-    const [end, repeat] = [notification(10, ended("a", 1, 9.8)), notification(10.1, alert("a", 1.2))];
+    const [end, repeat] = [notification(10, resolvedAlert("a", 1, 9.8)), notification(10.1, alert("a", 1.2))];
 
     expect(after(end, repeat)).toMatchObject({ status: "resolved", lateFiringAt: 10.1 * MINUTE });
-    expect(after(end, repeat, notification(10.3, ended("a", 1.2, 10)))).toEqual(end);
+    expect(after(end, repeat, notification(10.3, resolvedAlert("a", 1.2, 10)))).toEqual(end);
   });
 });
 
 describe("the end of an outage", () => {
   it.each(["a", "b"])("does not resolve a later outage of node %s that overtook it", (node) => {
     const next = notification(12, alert(node, 11));
-    expect(after(next, notification(12.2, ended("a", 1, 10)))).toBe(next);
+    expect(after(next, notification(12.2, resolvedAlert("a", 1, 10)))).toBe(next);
   });
 
   it("replaces an earlier end when its start was never reported", () => {
-    const end = notification(30, ended("a", 20, 29));
-    expect(after(notification(10, ended("a", 1, 9)), end)).toStrictEqual(end);
+    const end = notification(30, resolvedAlert("a", 20, 29));
+    expect(after(notification(10, resolvedAlert("a", 1, 9)), end)).toStrictEqual(end);
   });
 });
 

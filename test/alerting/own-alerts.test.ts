@@ -73,7 +73,7 @@ describe("an alert of Alertmanager's", () => {
   });
 });
 
-it("an own alert is known to fire after its silence has ended", async () => {
+it("an own alert is known to fire after its silence has expired", async () => {
   const { store, clock } = await posted();
   const mutings = (await store.alerts.list()).map((own) =>
     mutingOf(own, { active: [], ended: { [own.alerts[0]?.fingerprint ?? ""]: clock.now() } }),

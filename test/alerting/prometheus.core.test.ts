@@ -91,7 +91,7 @@ describe.each(REQUESTS)("a client's $name", ({ ask: request }) => {
     expect(elsewhere.seen).toEqual([]);
   });
 
-  it("ends when its signal ends, before and while it waits", async () => {
+  it("stops when its signal aborts, before and while it waits", async () => {
     const [unresponsive] = faults;
     await using server = await (unresponsive as (typeof faults)[number]).start();
     expect(await failureOf(request(clientOf(server.address), AbortSignal.abort()))).toMatchObject({

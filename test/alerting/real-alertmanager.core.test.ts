@@ -40,7 +40,7 @@ function groups() {
 }
 
 describeWith(["alertmanager"], "the webhook of a real Alertmanager", () => {
-  it("gives two alerts as one firing group, and as a resolved group when both have ended", async () => {
+  it("gives two alerts as one firing group, and as a resolved group when both have resolved", async () => {
     await using directory = await temporaryDirectory();
     const { alerts: store } = createMemoryStore();
     const { nextWith, onGroup } = groups();
@@ -143,7 +143,7 @@ function sealed(node: string, startsAt = now()) {
   return { labels: { alertname: "VaultNodeSealed", vault_cluster: "prod", vault_node: node }, startsAt };
 }
 
-/** Silences the cluster, and gives the function that ends the silence. */
+/** Silences the cluster, and returns the function that expires the silence. */
 async function silence(alertmanager: string): Promise<() => Promise<unknown>> {
   const body = JSON.stringify({
     matchers: [{ name: "vault_cluster", value: "prod", isRegex: false }],

@@ -98,8 +98,8 @@ describe("a group from Alertmanager", () => {
   it("says when it and its alerts are resolved", async () => {
     const { alerts, post } = await start();
     await post(payload());
-    const ended = alert({ status: "resolved", endsAt: "2026-11-22T03:10:00+01:00" });
-    await post(payload({ status: "resolved", alerts: [ended] }));
+    const resolvedAlert = alert({ status: "resolved", endsAt: "2026-11-22T03:10:00+01:00" });
+    await post(payload({ status: "resolved", alerts: [resolvedAlert] }));
     const group = await alerts.get(KEY);
     expect(group?.status).toBe("resolved");
     expect(group?.alerts[0]?.endsAt).toBe(Date.UTC(2026, 10, 22, 2, 10, 0));

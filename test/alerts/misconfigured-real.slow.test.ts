@@ -8,7 +8,7 @@ import { impatient, writeRules } from "../support/rules.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 
 describeWith(["prometheus"], "SealwatchMisconfigured", () => {
-  it("fires for a runbook that was saved half-written, and ends when the whole one is loaded", async () => {
+  it("fires for a runbook that was saved half-written, and resolves when the complete one is loaded", async () => {
     await using directory = await temporaryDirectory();
     const files = await writeSettings(directory.path);
     const whole = await readFile(files.runbook, "utf8");

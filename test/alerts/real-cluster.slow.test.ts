@@ -88,7 +88,7 @@ describeWith(["openbao", "openssl", "prometheus"], "the alerts on a real cluster
       });
   });
 
-  it("VaultBackupStale fires when the only backup is gone, and ends when there is one", async () => {
+  it("VaultBackupStale fires when the only backup is gone, and resolves when there is one", async () => {
     await rm(backup);
     const [alert] = await prometheus.waitForAlert("VaultBackupStale", "firing");
     await writeFile(backup, wholeSnapshot());
@@ -98,7 +98,7 @@ describeWith(["openbao", "openssl", "prometheus"], "the alerts on a real cluster
     await prometheus.waitForAlert("VaultBackupStale", "inactive");
   });
 
-  it("VaultAuditBlocked fires while no audit device of the active node can write, and ends when one can", async () => {
+  it("VaultAuditBlocked fires while no audit device of the active node can write, and resolves when one can", async () => {
     await withFailingAudit(await bao.activeNode(), async () => {
       const [alert] = await prometheus.waitForAlert("VaultAuditBlocked", "firing", 60_000);
       expect(alert?.labels).toMatchObject({ vault_cluster: "prod", runbook: "audit-device-failure" });

@@ -118,7 +118,7 @@ describe("sealwatch serve", () => {
   });
 
   it.each(["SIGTERM", "SIGINT"] as const)(
-    "ends at %s with exit code 0, though a scraper keeps its connection",
+    "exits with code 0 on %s, although a scraper keeps its connection",
     async (signal) => {
       await using child = startNode([MAIN, "serve", "--config", files.file]);
       const address = await addressOf(child);
@@ -129,7 +129,7 @@ describe("sealwatch serve", () => {
     },
   );
 
-  it("ends with exit code 1 and one sentence when the port is taken", async () => {
+  it("exits with code 1 and one sentence when the port is taken", async () => {
     await using taken = await takePort();
     await using other = await temporaryDirectory();
     const { file } = await writeSettings(other.path, { listen: `127.0.0.1:${taken.port}` });

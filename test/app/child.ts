@@ -7,7 +7,7 @@ export type Child = AsyncDisposable & {
   readonly output: () => string;
   readonly hasEnded: () => boolean;
   readonly signal: (name: "SIGTERM" | "SIGINT") => void;
-  /** Gives the exit code once it ended by itself or by a signal. */
+  /** Resolves with the exit code once the process has exited, by itself or by a signal. */
   readonly ended: Promise<number | null>;
 };
 

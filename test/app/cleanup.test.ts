@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { createCleanup } from "../../src/app/app.ts";
 
 describe("createCleanup", () => {
-  it("ends what was begun last first, one after the other", async () => {
+  it("runs its tasks one at a time, in reverse order", async () => {
     const { cleanup, log } = created();
     cleanup.add(async () => {
       await Promise.resolve();

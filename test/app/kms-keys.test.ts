@@ -65,14 +65,14 @@ describe("the key services of the check", () => {
   });
 
   it("end at an abort, and do not call that an unreachable service", async () => {
-    const ends = new AbortController();
-    await using server = await serveHttp(() => ends.abort());
+    const controller = new AbortController();
+    await using server = await serveHttp(() => controller.abort());
     const { request } = createKeyServices(
       { clusters: [{ name: "prod", kmsKeys: [key("a", server.endpoint)] }] },
       { env },
     );
 
-    await expect(request("prod", ends)).rejects.toMatchObject({ reason: "aborted" });
+    await expect(request("prod", controller)).rejects.toMatchObject({ reason: "aborted" });
   });
 
   it("never call a key missing, which pages, because a file of sealwatch is", async () => {

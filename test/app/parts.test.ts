@@ -112,22 +112,22 @@ describe("a part that works", () => {
 });
 
 describe("the end", () => {
-  it("ends what was started, the last first, though one of them fails", async () => {
+  it("stops what was started in reverse order, even if one fails", async () => {
     const { parts, pass } = world();
-    const ended: string[] = [];
+    const stopped: string[] = [];
     for (const name of ["store", "runs", "slack"]) {
       const stop = (): void => {
-        ended.push(name);
+        stopped.push(name);
         if (name === "runs") throw new Error("the database is gone");
       };
       parts.begin({ name, start: () => {}, stop });
     }
     await pass(0);
     await parts.stop();
-    expect(ended).toEqual(["slack", "runs", "store"]);
+    expect(stopped).toEqual(["slack", "runs", "store"]);
   });
 
-  it("does not wait for a start that hangs, and ends what it brings up later", async () => {
+  it("does not wait for a start that hangs, and stops what it brings up later", async () => {
     const { parts, pass } = world();
     const { promise, resolve } = Promise.withResolvers<void>();
     let isUp = false;

@@ -164,7 +164,7 @@ export function leakedTokenSuite(product: ServerProduct): void {
   it.each([
     { name: "a value", args: () => ["--hash-of", file("leaked-token")] },
     { name: "a list", args: () => ["--display-name", "leaked", "--list", "other-salt"] },
-  ])("is not taken for unused or ended when $name is asked for with the salt of another device", async ({ args }) => {
+  ])("is not taken for unused or expired when $name is requested with the salt of another device", async ({ args }) => {
     const vaultFlags = ["--device", "plain", "--token-file", file("investigator")];
     const { code, err } = await search("--file", file("audit.log"), ...args(), ...vaultFlags);
     expect([code, err]).toEqual([1, expect.stringContaining("search again with --device file-a")]);
@@ -204,7 +204,7 @@ export function leakedTokenSuite(product: ServerProduct): void {
   });
 
   if (product === "openbao")
-    it("is not taken for ended when it is of a namespace, whose tokens are not compared", async () => {
+    it("is not taken for expired when it is of a namespace, whose tokens are not compared", async () => {
       await root("PUT", "sys/namespaces/team-a", {});
       await root("PUT", "team-a/auth/token/create", { display_name: "tenant", policies: ["default"] });
       const listing = ["--list", "tenant", "--device", "file-a", "--token-file", file("investigator")];
@@ -241,7 +241,7 @@ export function leakedTokenSuite(product: ServerProduct): void {
     expect(lesser.err).toContain(renderPolicy([accessors]).trim());
   });
 
-  it("is written down with its orphan and nobody else, and vault.revoke-list ends exactly these", async () => {
+  it("is listed with its orphan and nobody else, and vault.revoke-list revokes exactly these", async () => {
     const listing = ["--list", "leaked-ci", "--hash-of", file("leaked-accessor"), "--device", "file-a"];
     const args = [...listing, "--token-file", file("investigator"), ...within(window)];
     const { code, err } = await search("--file", file("audit.log.gz"), ...args);

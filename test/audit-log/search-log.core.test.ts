@@ -301,7 +301,7 @@ describe("a search", () => {
     });
   });
 
-  it("ends when its signal does", async () => {
+  it("stops on abort", async () => {
     await using directory = await temporaryDirectory();
     const file = join(directory.path, "audit.log");
     await writeFile(file, `${record()}\n`);

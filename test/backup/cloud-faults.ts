@@ -97,7 +97,7 @@ function midUpload(open: () => Promise<Cloud>): void {
     expect(await keysOf(cloud.at(cloud.endpoint))).toEqual([]);
   });
 
-  it("ends a request that the server does not answer when it is aborted", async () => {
+  it("cancels a hanging request on abort", async () => {
     const cloud = await open();
     const stop = new AbortController();
     const closed = Promise.withResolvers<void>();

@@ -24,8 +24,8 @@ async function flawsOf(contents: readonly Buffer[], { looks = 1, mayRead = true,
     found = await check(objects, async ({ name }) => {
       reads += 1;
       const content = contents[Number(name)] ?? Buffer.alloc(0);
-      const ends = { first: content.subarray(0, FIRST_BYTES), last: content.subarray(-LAST_BYTES) };
-      return await Promise.resolve(mayRead ? ends : undefined);
+      const headAndTail = { first: content.subarray(0, FIRST_BYTES), last: content.subarray(-LAST_BYTES) };
+      return await Promise.resolve(mayRead ? headAndTail : undefined);
     });
   return {
     flaws: contents.map((_, index) => found?.flaws.get(String(index)) ?? found?.doubts.get(String(index))),
@@ -51,7 +51,7 @@ describe("what is in a backup", () => {
       contents: [PACKED_AGAIN, PACKED_AGAIN],
       flaws: ["unknown-format", "unknown-format"],
     },
-  ])("is known by its ends: $name", async ({ contents, flaws }) => {
+  ])("is recognised by its first and last bytes: $name", async ({ contents, flaws }) => {
     expect((await flawsOf(contents)).flaws).toEqual(flaws);
   });
 

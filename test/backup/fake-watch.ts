@@ -16,7 +16,7 @@ export const EMPTY: BackupListing = {
   pointerCurrent: undefined,
 };
 
-/** What is known before the first listing has ended. */
+/** The state before the first listing has finished. */
 export const UNLISTED: BackupState = {
   listing: undefined,
   failure: undefined,

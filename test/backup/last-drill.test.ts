@@ -33,7 +33,7 @@ describe("the watch of the last restore drill", () => {
     expect([unknown, never, watch.last()]).toEqual([undefined, "never", PASSED_DRILL]);
   });
 
-  it("repeats nothing old while the store hangs, adds no second read, and ends when told to", async () => {
+  it("repeats nothing old while the store hangs, adds no second read, and stops on request", async () => {
     const { watch, time, reads } = watchOf();
     reads[0]?.resolve(PASSED_DRILL);
     await settled();

@@ -126,14 +126,14 @@ describe("readSnapshot", () => {
       });
   });
 
-  it("throws what the source throws, and ends with the signal", async () => {
+  it("throws what the source throws, and stops on abort", async () => {
     const breaking = async function* (): AsyncGenerator<Uint8Array> {
       yield await Promise.resolve(whole.subarray(0, 20));
       throw new Error("the server went away");
     };
     await expect(readSnapshot(breaking(), { signal })).rejects.toThrow("the server went away");
-    const ended = AbortSignal.abort();
-    await expect(readSnapshot(inPieces(whole, 10), { signal: ended })).rejects.toMatchObject({ name: "AbortError" });
+    const aborted = AbortSignal.abort();
+    await expect(readSnapshot(inPieces(whole, 10), { signal: aborted })).rejects.toMatchObject({ name: "AbortError" });
   });
 
   it("holds little, however large the state is", async () => {

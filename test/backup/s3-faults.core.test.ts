@@ -299,7 +299,7 @@ describe("keys that cannot be read", () => {
 
   it("and that nobody gave are missed", async () => {
     await using server = await serveHttp(say(500, ""));
-    // What the SDK's own chain ends with. The chain itself is not run: it would ask this machine's metadata service.
+    // The final error of the SDK's own chain. The chain itself is not run: it would call this machine's metadata service.
     const none = Object.assign(new Error("Could not load credentials"), { name: "CredentialsProviderError" });
 
     const { reason, message } = await failureOf({

@@ -113,7 +113,7 @@ describe("snapshots in a directory", () => {
     await expect(on.target.find("prod", "a.snap", { signal })).rejects.toMatchObject({ reason: "unreachable" });
   });
 
-  it("ends with the signal, and leaves nothing", async () => {
+  it("stops on abort, and leaves nothing", async () => {
     await using on = await world();
     const abort = new AbortController();
     const endless = async function* (): AsyncGenerator<Uint8Array> {

@@ -17,7 +17,7 @@ const LISTING: BackupListing = {
 };
 const LOST = new FailureError({ reason: "unreachable", retryable: true, message: "cannot list backups in /nfs: EIO" });
 
-/** A destination whose listings a test ends one by one. */
+/** A destination whose listings a test completes one by one. */
 function heldDestination() {
   const held: (PromiseWithResolvers<BackupListing> & { readonly signal: AbortSignal })[] = [];
   const list: BackupDestination["list"] = async (signal) => {
@@ -187,7 +187,7 @@ describe("createBackupWatch", () => {
     await watch.stop();
   });
 
-  it("ends when told to, whether it lists, hangs or waits, and lists no more", async () => {
+  it("stops on request, whether it lists, hangs or waits, and lists no more", async () => {
     for (const minutes of [0, 3, 6]) {
       const { destination, held } = heldDestination();
       const { watch, time } = watchOf(destination);

@@ -25,10 +25,10 @@ export async function startSide(kind: "api" | "bare" | "ours", apiUrl = "", dela
       return microseconds;
     },
     [Symbol.asyncDispose]: async () => {
-      const ended = once(child, "exit");
+      const exited = once(child, "exit");
       died.catch(() => {});
       child.send("end");
-      await ended;
+      await exited;
     },
   };
 }

@@ -74,9 +74,9 @@ async function untilReady(child: ChildProcess, port: number): Promise<void> {
 
 async function end(child: ChildProcess): Promise<void> {
   if (child.exitCode !== null) return;
-  const ended = once(child, "exit");
+  const exited = once(child, "exit");
   child.kill("SIGTERM");
-  await ended;
+  await exited;
 }
 
 async function turn(program: Program): Promise<number> {

@@ -1,7 +1,7 @@
 /*
- * Ends a replica in the middle of a call, and measures until another has taken its run over and found out what became of the call.
- * A frozen one stands for a lost host: its connections do not close.
- * The replicas are the runner alone, on a real PostgreSQL; the Vault counts the calls.
+ * Stops a replica in the middle of a call, and measures until another has taken its run over and found out what became
+ * of the call. A frozen one stands for a lost host: its connections do not close. The replicas are the runner alone, on
+ * a real PostgreSQL; the Vault counts the calls.
  */
 import { systemTimers } from "../../src/app/system.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
@@ -68,8 +68,8 @@ async function takeOver(what: string, signal: "SIGKILL" | "SIGSTOP"): Promise<vo
   });
   for (const name of ["bob", "carol"])
     await people.request({ type: "approve", runId, gateId: gate.id, by: approver(name), phrase: gate.plan.cluster });
-  const hasEnded = async () => (await people.get(runId))?.run.status === "finished" || undefined;
-  await waitFor("the end of the run", hasEnded, { timeoutMs: 120_000, everyMs: 100 });
+  const hasFinished = async () => (await people.get(runId))?.run.status === "finished" || undefined;
+  await waitFor("the end of the run", hasFinished, { timeoutMs: 120_000, everyMs: 100 });
 
   reportLimit(`${what} in a call: another has finished its run after`, (performance.now() - killedAt) / 1000, 45, "s");
   reportLimit(`${what} in a call: repeated calls`, (vault.arrived.get("c0") ?? Number.NaN) - 1, 0, "");

@@ -11,7 +11,7 @@ import { createProgram, main } from "../../src/cli/main.ts";
 /** A command line, and what is done while it runs. */
 export type Line = {
   readonly args: readonly string[];
-  /** As soon as this is printed the command is ended, as by Ctrl-C; a server after it gave the page of `get`. */
+  /** As soon as this is printed the command is interrupted, as by Ctrl-C; a server after it gave the page of `get`. */
   readonly until?: string | undefined;
   readonly get?: string | undefined;
   /** What a person types; without it nobody is there. */
@@ -28,16 +28,16 @@ export type CommandResult = {
   readonly page: string;
 };
 
-/** Ends only what hangs: on a busy machine the demo may need a minute to start. */
+/** Stops only what hangs: on a busy machine the demo may need a minute to start. */
 const LONGEST_MS = 120_000;
 
 async function runLine({ args, until, get, typed, env }: Line): Promise<CommandResult> {
   const result = { out: "", err: "", page: "" };
-  const ended = new AbortController();
+  const controller = new AbortController();
   const end = async (): Promise<void> => {
     const address = /listens on (?<address>\S+)/u.exec(result.err)?.groups?.["address"] ?? "";
     if (get !== undefined) result.page = await (await fetch(address + get)).text();
-    ended.abort();
+    controller.abort();
     process.emit("SIGTERM", "SIGTERM");
   };
   let seen = until === undefined;
@@ -57,7 +57,10 @@ async function runLine({ args, until, get, typed, env }: Line): Promise<CommandR
   const io = typed === undefined ? createTerminal() : { ...createTerminal(), interactive: true, ask };
   const late = new Promise<number>((resolve) => void setTimeout(() => resolve(-1), LONGEST_MS).unref());
   try {
-    const code = await Promise.race([main(args, { io, env: { ...process.env, ...env }, signal: ended.signal }), late]);
+    const code = await Promise.race([
+      main(args, { io, env: { ...process.env, ...env }, signal: controller.signal }),
+      late,
+    ]);
     return { code, ...result };
   } finally {
     // The streams' own ways to write are below.

@@ -16,6 +16,6 @@ it("writes as much into a pipe with a slow reader as into a file", async () => {
   expect((await alerts("| dd bs=1")).stdout).toBe(whole);
 });
 
-it.each(["head -c 1", "true"])("ends quietly when the reader `%s` leaves early", async (reader) => {
+it.each(["head -c 1", "true"])("exits quietly when the reader `%s` leaves early", async (reader) => {
   expect((await alerts(`| ${reader}`)).stderr).toBe("");
 });

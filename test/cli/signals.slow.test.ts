@@ -42,7 +42,7 @@ async function end(child: ChildProcess, wanted: NodeJS.Signals): Promise<number 
   return code ?? signal ?? -1;
 }
 
-describe("sealwatch demo, when it is ended", () => {
+describe("sealwatch demo, when it is stopped", () => {
   it.each([
     { name: "by Ctrl-C", signal: "SIGINT", code: 0 },
     { name: "by SIGTERM", signal: "SIGTERM", code: 143 },
@@ -95,7 +95,7 @@ describe("sealwatch demo, when it is ended", () => {
 
 describeWith(["openbao", "openssl"], "sealwatch demo with a real cluster", () => {
   it(
-    "ends its servers when it is ended by SIGTERM, and removes what they wrote",
+    "stops its servers on SIGTERM, and removes what they wrote",
     async () => {
       await using directory = await temporaryDirectory();
       const demo = await start(
@@ -116,9 +116,9 @@ describeWith(["openbao", "openssl"], "sealwatch demo with a real cluster", () =>
   );
 });
 
-describe("sealwatch serve, when it is ended while it reads the runbooks", () => {
+describe("sealwatch serve, when it is stopped while it reads the runbooks", () => {
   it(
-    "ends the process that reads them",
+    "stops the process that reads them",
     async () => {
       await using directory = await temporaryDirectory();
       const config = join(directory.path, "sealwatch.json");

@@ -211,7 +211,7 @@ function contract(subject: Check | Action, operations: readonly Operation[]): vo
       expect(reads.filter(({ timeoutMs = Infinity }) => timeoutMs > 2000)).toEqual([]);
     });
 
-    it("ends when its signal ends while nodes hang", async () => {
+    it("stops on abort while nodes hang", async () => {
       const abort = new AbortController();
       const fake = createFakeCluster(["hanging", "hanging", "hanging"]);
       const outcome = settle(ask(contextOf(fake, abort.signal)));
@@ -220,7 +220,7 @@ function contract(subject: Check | Action, operations: readonly Operation[]): vo
       expect(await outcome).toMatchObject({ reason: "aborted" });
     });
 
-    it("calls nobody when its signal has ended before", async () => {
+    it("sends no request if its signal has already aborted", async () => {
       const fake = createFakeCluster(["active", "standby", "standby"]);
       expect(await settle(ask(contextOf(fake, AbortSignal.abort())))).toMatchObject({ reason: "aborted" });
       expect(fake.calls).toEqual([]);

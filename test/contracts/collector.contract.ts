@@ -161,7 +161,7 @@ function outputContract(create: () => Collector): void {
 function faults(create: () => Collector): void {
   const needsToken = requestsInScrapes(create());
 
-  it.each(STATES.map((state) => ({ state })))("ends when its only node is $state", async ({ state }) => {
+  it.each(STATES.map((state) => ({ state })))("finishes when its only node is $state", async ({ state }) => {
     const { families, failure } = await run(create(), fakeCluster({ nodes: [{ name: "vault-0", state }] }));
 
     if (!needsToken) expect(failure).toBeUndefined();
@@ -192,8 +192,8 @@ function faults(create: () => Collector): void {
     expect(failure?.reason).toBe(says ? "no-leader" : undefined);
   });
 
-  it("ends when its signal does", async () => {
-    const ended = AbortSignal.abort();
+  it("stops on abort", async () => {
+    const aborted = AbortSignal.abort();
     const collector = create();
     const { promise: settled, resolve } = Promise.withResolvers<string>();
     const watched: Collector = {
@@ -208,7 +208,7 @@ function faults(create: () => Collector): void {
       },
     };
 
-    await run(watched, fakeCluster({ nodes: [{ name: "vault-0", state: "frozen" }] }), ended);
+    await run(watched, fakeCluster({ nodes: [{ name: "vault-0", state: "frozen" }] }), aborted);
 
     expect(await settled).toBe("settled");
   });

@@ -5,7 +5,7 @@ import { ConcurrencyError } from "../../src/runs/engine/concurrency-error.ts";
 import type { RunEvent } from "../../src/runs/engine/events.ts";
 import type { RunFilter, RunStore } from "../../src/runs/runner/ports.ts";
 import type { Store } from "../../src/runs/store/store.ts";
-import { ended, finished, said, summary } from "../runs/store/run-fixtures.ts";
+import { finishedSummary, finished, said, summary } from "../runs/store/run-fixtures.ts";
 
 /** What every run store does; `open` gives an empty store, which the suite closes. */
 export function runStoreContract(open: () => Store | Promise<Store>): void {
@@ -131,9 +131,9 @@ function listContract(store: () => RunStore): void {
   it("distinguishes open runs from finished ones, also when one is written to after its end", async () => {
     await store().append("R1", 0, [said("open")], summary());
     await store().append("R2", 0, [said("will end")], summary());
-    await store().append("R2", 1, [said("last words"), finished()], ended());
-    await store().append("R2", 3, [said("the alert is resolved too")], ended());
-    await store().append("R3", 0, [said("ends at once"), finished()], ended());
+    await store().append("R2", 1, [said("last words"), finished()], finishedSummary());
+    await store().append("R2", 3, [said("the alert is resolved too")], finishedSummary());
+    await store().append("R3", 0, [said("ends at once"), finished()], finishedSummary());
     expect(await ids({ open: true, limit: 10 })).toEqual(["R1"]);
     expect(await ids({ open: false, limit: 10 })).toEqual(["R3", "R2"]);
   });
@@ -141,16 +141,21 @@ function listContract(store: () => RunStore): void {
   it("shows each run as the last append summed it up", async () => {
     await store().append("R1", 0, [said("one"), said("two")], summary({ drill: true }));
     await store().append("R2", 0, [said("one")], summary({ driver: "here:7:abc" }));
-    await store().append("R2", 1, [said("two"), finished()], ended({ driver: "there:8:def", cluster: "q's" }));
+    await store().append(
+      "R2",
+      1,
+      [said("two"), finished()],
+      finishedSummary({ driver: "there:8:def", cluster: "q's" }),
+    );
     expect(await store().list({ limit: 10 })).toStrictEqual([
-      { id: "R2", version: 3, summary: ended({ driver: "there:8:def", cluster: "q's" }) },
+      { id: "R2", version: 3, summary: finishedSummary({ driver: "there:8:def", cluster: "q's" }) },
       { id: "R1", version: 2, summary: summary({ drill: true }) },
     ]);
   });
 
   it("sums nothing up that a writer brings who was too late", async () => {
     await store().append("R1", 0, [said("one")], summary());
-    const late = store().append("R1", 0, [finished()], ended());
+    const late = store().append("R1", 0, [finished()], finishedSummary());
     await expect(late).rejects.toBeInstanceOf(ConcurrencyError);
     expect(await store().list({ limit: 10 })).toStrictEqual([{ id: "R1", version: 1, summary: summary() }]);
   });
@@ -169,7 +174,7 @@ function listContract(store: () => RunStore): void {
     await store().append("R1", 0, [said("one")], summary());
     await store().append("R2", 0, [said("one")], summary({ cluster: "staging" }));
     await store().append("R3", 0, [said("one")], summary({ runbook: "lost-peer" }));
-    await store().append("R4", 0, [said("one"), finished()], ended());
+    await store().append("R4", 0, [said("one"), finished()], finishedSummary());
     expect(await ids({ ...filter, limit: 10 })).toEqual(expected);
     expect(await ids({ ...filter, limit: 1 })).toEqual(expected.slice(0, 1));
   });

@@ -165,7 +165,7 @@ export function systemContract({ product, server, open }: SystemContractOptions)
   });
 
   describe("our own token", () => {
-    it("never ends when it is the root token", async () => {
+    it("never expires when it is the root token", async () => {
       expect(await read(tokenLookupSelf)).toEqual({
         expiresAtSeconds: undefined,
         ttlSeconds: 0,
@@ -175,7 +175,7 @@ export function systemContract({ product, server, open }: SystemContractOptions)
       });
     });
 
-    it("ends, can be renewed, and is not told", async () => {
+    it("expires, can be renewed, and is not revealed", async () => {
       const token = await server().createToken([{ path: "auth/token/lookup-self", capabilities: ["read"] }]);
       const active = await open({ token }).activeNode();
 

@@ -78,10 +78,10 @@ export async function watchCluster(product: ServerProduct, scrapeSeconds: number
     if (!result.ok) throw new Error(result.why);
     return result.runId;
   };
-  const ended = async (runId: string): Promise<void> =>
+  const waitForEnd = async (runId: string): Promise<void> =>
     void (await seeRun(app, runId, "ended", ({ run }) => run.status === "finished"));
   // Before the first scrape, because the drills are looked up only every five minutes.
-  await ended(await startRun("no-leader", {}, true));
+  await waitForEnd(await startRun("no-leader", {}, true));
   await createDrillRecords(app.core.store.records).put("prod", "local", { ...PASSED_DRILL, startedAt: Date.now() });
   const second = resources.use(await serveProcess(file, env));
   const home = join(directory, "prometheus");
@@ -122,7 +122,7 @@ export async function watchCluster(product: ServerProduct, scrapeSeconds: number
       // A counter shows a rise only if the time range has a sample from before it.
       const counter = 'sealwatch_runs_finished_total{runbook="first-look",result="resolved"}';
       await until(`count(timestamp(${counter}) > ${from + 2}) == 2`);
-      await ended(await startRun("first-look"));
+      await waitForEnd(await startRun("first-look"));
     },
     stepDown: async (): Promise<void> => {
       await call("PUT", "sys/step-down");

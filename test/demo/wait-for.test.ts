@@ -32,7 +32,7 @@ describe("waitFor", () => {
     await expect(waiting).rejects.toThrow("cannot see three voters: not within 10 ms (the condition never held)");
   });
 
-  it("ends at once with the signal's reason, even in the middle of a pause", async () => {
+  it("rejects at once with the signal's reason, even in the middle of a pause", async () => {
     const died = new AbortController();
     const waiting = waitFor("vault-0 answer", async () => undefined, { everyMs: 60_000, signal: died.signal });
     died.abort(new Error("the process ended"));

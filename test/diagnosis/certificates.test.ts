@@ -48,7 +48,7 @@ describe("a node's certificate", () => {
     expect(named.map(({ name }) => name)).toEqual(problems);
   });
 
-  it("that has ended is told with the time, and nobody may take its node for lost", () => {
+  it("that has expired is reported with the time, and its node does not count as lost", () => {
     const { problems } = evaluateSketch(showing({ notAfter: Date.UTC(2026, 10, 21, 4, 5) }), {
       problem: certificateEnded,
     });

@@ -21,7 +21,7 @@ function begin() {
 }
 
 describe("createCollectorLife", () => {
-  it("has all that is used begin what has not begun, each time, and ends the work of what is used no more", () => {
+  it("starts the collectors in use each time, and stops those no longer used", () => {
     const { life, events } = begin();
 
     life.use(new Set(["a"]));
@@ -31,7 +31,7 @@ describe("createCollectorLife", () => {
     expect(events).toEqual(["start a", "start a", "start b", "stop a", "start b"]);
   });
 
-  it("does not begin anew what it ended, and says so", () => {
+  it("does not restart a stopped collector, and says so", () => {
     const { life, events, entries } = begin();
 
     for (const names of [["a"], [], ["a"]]) life.use(new Set(names));
@@ -42,7 +42,7 @@ describe("createCollectorLife", () => {
     ]);
   });
 
-  it("ends everything that works when the program stops", async () => {
+  it("stops all background work when the program stops", async () => {
     const { life, events } = begin();
     life.use(new Set(["a", "b"]));
 

@@ -48,7 +48,7 @@ const successes = (page: string): readonly (string | undefined)[] =>
   );
 
 describe.each(["off", "all"] as const)("a scrape with passthrough %s", (mode) => {
-  it.each(faults)("ends in its time when the only node $name", async ({ start }) => {
+  it.each(faults)("finishes in time when the only node $name", async ({ start }) => {
     await using server = await start();
 
     const page = await scrape(clusterOf([{ name: "vault-0", address: server.address }]), mode);

@@ -216,7 +216,7 @@ describe("a scrape with passthrough", () => {
     expect(none.outcomes[0]?.failure?.reason).toBe("no-leader");
   });
 
-  it("ends every call when whoever reads the page leaves", async () => {
+  it("aborts every call when the page's reader disconnects", async () => {
     const { promise: closed, resolve } = Promise.withResolvers<string>();
     let line = 0;
     const endless: MetricsHandler = (response) => {

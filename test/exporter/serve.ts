@@ -10,7 +10,7 @@ import { createMetricsRouter, type MetricsRouterOptions } from "../../src/export
 import { createSelf } from "../../src/exporter/self.ts";
 import { clock } from "./scrape.ts";
 
-/** A running server with the router, on a free port; disposal ends it. */
+/** A running server with the router, on a free port; disposal stops it. */
 export type Served = AsyncDisposable & { readonly url: string };
 
 /** What is served: the router's options, and the setup's parts without their wrapping. */

@@ -1,6 +1,7 @@
 /*
- * `node test/exporter/watched-hour.ts vault|vault-2|openbao [MINUTES]`: runs `serve` with the printed policy beside a writer, and compares each
- * scrape with what the server says. Ends with 1 when a collector failed, a number differed, or the audit log has a denied request.
+ * `node test/exporter/watched-hour.ts vault|vault-2|openbao [MINUTES]`: runs `serve` with the printed policy beside a
+ * writer, and compares each scrape with what the server says. Exits with 1 when a collector failed, a number differed,
+ * or the audit log has a denied request.
  */
 import { open, writeFile } from "node:fs/promises";
 import { join } from "node:path";

@@ -106,9 +106,9 @@ describe("a response of AWS KMS", () => {
   });
 
   it("is no longer awaited after an abort", async () => {
-    const ends = new AbortController();
-    await using server = await serveHttp(() => ends.abort());
+    const controller = new AbortController();
+    await using server = await serveHttp(() => controller.abort());
 
-    await expect(read(server.endpoint, "alias/vault", ends.signal)).rejects.toMatchObject({ reason: "timeout" });
+    await expect(read(server.endpoint, "alias/vault", controller.signal)).rejects.toMatchObject({ reason: "timeout" });
   });
 });

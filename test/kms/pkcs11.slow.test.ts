@@ -87,17 +87,17 @@ describeWith(["softhsm", "pkcs11-tool"], "a key in SoftHSM", () => {
     expect(await readOnce(open(more))).toMatchObject({ condition, says: expect.stringContaining(words) });
   });
 
-  it("ends a tool that hangs and ignores SIGTERM", async () => {
+  it("kills a tool that hangs and ignores SIGTERM", async () => {
     const file = join(directory.path, "pid");
     const program = await script("hangs", `trap '' TERM; echo $$ >${file}; exec /bin/sleep 600`);
-    const ends = new AbortController();
-    const pending = open({ program }).describe(ends.signal);
+    const controller = new AbortController();
+    const pending = open({ program }).describe(controller.signal);
     const pid = await waitFor(
       "its start",
       async () => Number(await readFile(file, "utf8").catch(() => "")) || undefined,
     );
 
-    ends.abort();
+    controller.abort();
 
     await expect(pending).rejects.toMatchObject({ reason: "timeout" });
     await waitFor("its end", async () => !isRunning(pid) || undefined);

@@ -70,7 +70,7 @@ describe("the watch of a key", () => {
     expect([watch.reading().failure?.reason, signals[0]?.aborted]).toEqual(["timeout", true]);
   });
 
-  it("ends its read when it is stopped, and begins no other", async () => {
+  it("aborts its read when it is stopped, and starts no other", async () => {
     const { watch, advance, signals } = await watching();
 
     watch.stop();

@@ -114,6 +114,6 @@ async function everyRequest(workload: Workload) {
 }
 
 async function failuresOf(requests: readonly Request[]) {
-  const ends = await Promise.allSettled(requests.map(async (request) => await request()));
-  return ends.flatMap((end) => (end.status === "rejected" ? [toFailure(end.reason)] : []));
+  const results = await Promise.allSettled(requests.map(async (request) => await request()));
+  return results.flatMap((end) => (end.status === "rejected" ? [toFailure(end.reason)] : []));
 }

@@ -1,6 +1,6 @@
 import { getEventListeners } from "node:events";
 import { describe, expect, it } from "@jest/globals";
-import { abortable, endsInTime, untilAborted, withDeadline } from "../../src/lib/deadline.ts";
+import { abortable, finishesInTime, untilAborted, withDeadline } from "../../src/lib/deadline.ts";
 
 const hanging = () => new Promise<never>(() => {});
 
@@ -51,11 +51,11 @@ describe("withDeadline", () => {
     const timers = manualTimers();
     const work = Promise.withResolvers<void>();
 
-    const late = endsInTime(work.promise, { timers, timeoutMs: 5 });
+    const late = finishesInTime(work.promise, { timers, timeoutMs: 5 });
     timers.fire();
 
     expect(await late).toBe(false);
     work.reject(new Error("too late"));
-    expect(await endsInTime(Promise.resolve(), { timers, timeoutMs: 5 })).toBe(true);
+    expect(await finishesInTime(Promise.resolve(), { timers, timeoutMs: 5 })).toBe(true);
   });
 });

@@ -63,15 +63,15 @@ describe("a keyed mutex", () => {
 
 function tasks() {
   const log: string[] = [];
-  const ends = new Map<string, () => void>();
+  const finishers = new Map<string, () => void>();
   return {
     log,
     task: (name: string) => async () => {
       log.push(`${name} begins`);
-      await new Promise<void>((resolve) => void ends.set(name, resolve));
+      await new Promise<void>((resolve) => void finishers.set(name, resolve));
       log.push(`${name} ends`);
       return name;
     },
-    finish: (name: string) => ends.get(name)?.(),
+    finish: (name: string) => finishers.get(name)?.(),
   };
 }

@@ -89,14 +89,14 @@ async function serve({ folder, node }: Installed): Promise<void> {
   });
   let said = "";
   child.stderr.setEncoding("utf8").on("data", (text: string) => (said += text));
-  const ended = once(child, "exit");
+  const exited = once(child, "exit");
   try {
     const page = await untilScraped(`http://127.0.0.1:${port}/metrics`, () => child.exitCode === null);
     assert.ok(page.includes('sealwatch_node_up{vault_cluster="prod",vault_node="vault-0"} 0'), `no such node: ${page}`);
   } finally {
     child.kill("SIGTERM");
   }
-  const [code] = (await ended) as [number | null];
+  const [code] = (await exited) as [number | null];
   assert.ok(code === 0 && !/warning/iu.test(said), `exit code ${code}: ${said}`);
   for (const file of await readdir(folder)) if (file.startsWith("sealwatch.")) await rm(join(folder, file));
 }

@@ -13,7 +13,7 @@ function expectAsJavaScript(pattern: string, text: string) {
 
 describe("a pattern", () => {
   it.each(["([a-z0-9]+-?){1,9}", "(a+)+", "(?:a|a)*", ".*.*.*.*.*.*.*a"])(
-    "%s ends on a text that nearly fits",
+    "%s terminates on a text that nearly matches",
     (pattern) => {
       expect([fits(pattern, "a".repeat(199)), fits(pattern, `${"a".repeat(199)}_`)]).toEqual([true, false]);
     },

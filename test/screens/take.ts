@@ -15,7 +15,7 @@ import { PHONE, startChromium } from "../web/browser.ts";
 
 async function take(name: string, shown: Page | Locator): Promise<void> {
   const path = join(packageRoot, "docs", "images", `${name}.png`);
-  // The chat replaces its messages at every change, which ends a screenshot of one.
+  // The chat replaces its messages at every change, which aborts a screenshot of one.
   await waitFor(`a picture of ${name}`, async () => await shown.screenshot({ path }));
   process.stdout.write(`docs/images/${name}.png\n`);
 }

@@ -75,7 +75,7 @@ describe("the connection to slack", () => {
     expect(world.logs.join("\n")).toContain("slack refuses the bot token");
   });
 
-  it("ends when the bot is stopped, and takes nothing any more", async () => {
+  it("closes when the bot is stopped, and takes nothing any more", async () => {
     await using world = await openWorld();
     await world.bot.stop();
     expect(world.bot.state()).toBe("stopped");

@@ -34,7 +34,7 @@ export type World = AsyncDisposable & {
   readonly time: VirtualTime;
   bot: SlackBot;
   readonly options: SlackBotOptions;
-  /** Ends the bot and starts another over the same stores. */
+  /** Stops the bot and starts another over the same stores. */
   readonly restart: (change?: Partial<SlackBotOptions>) => Promise<void>;
 };
 

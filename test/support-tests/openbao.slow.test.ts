@@ -34,7 +34,7 @@ describeWith(["openbao"], "a single node with a static seal, without TLS", () =>
     expect(cluster.rootToken).toBe("");
   });
 
-  it("ends every process when it is disposed of", async () => {
+  it("stops every process when it is disposed of", async () => {
     const cluster = await openBaoForTest({ nodes: 3, initialize: false, tls: false });
     const pids = cluster.nodes.map(({ pid }) => pid);
     expect(pids.map(isRunning)).toEqual([true, true, true]);

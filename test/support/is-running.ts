@@ -1,6 +1,9 @@
 import { readdirSync, readFileSync } from "node:fs";
 
-/** Whether a process runs. One that ended but that nobody has waited for yet (a zombie, as in a container without init) does not. */
+/**
+ * Whether a process runs. One that exited but that nobody has waited for yet (a zombie, as in a container without init)
+ * does not.
+ */
 export function isRunning(pid: number | undefined): boolean {
   if (pid === undefined) return false;
   try {

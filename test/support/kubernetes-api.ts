@@ -22,7 +22,7 @@ export type KubernetesApi = AsyncDisposable & {
   readonly adminKubeconfig: string;
   /** Makes a token of a service account, and gives the path of a kubeconfig with it. */
   readonly kubeconfigOf: (namespace: string, serviceAccount: string) => Promise<string>;
-  /** Ends the API server at once, as a crash does. What it stored stays. */
+  /** Kills the API server at once, as a crash does. What it stored stays. */
   readonly kill: () => Promise<void>;
   /** Starts it again on the same port. */
   readonly start: () => Promise<void>;
@@ -33,7 +33,7 @@ type ApiResponse = { readonly status: number; readonly text: string };
 const Token = z.object({ status: z.object({ token: z.string() }) });
 const Kubeconfig = z.object({ users: z.tuple([z.object({ user: z.object({ token: z.string() }) })]) });
 
-/** Starts etcd and kube-apiserver on free ports of 127.0.0.1; disposal ends both and removes what they stored. */
+/** Starts etcd and kube-apiserver on free ports of 127.0.0.1; disposal stops both and removes what they stored. */
 export async function startKubernetesApi(flags: readonly string[] = []): Promise<KubernetesApi> {
   await using stack = new AsyncDisposableStack();
   const { path: directory } = stack.use(await temporaryDirectory());

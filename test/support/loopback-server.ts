@@ -23,7 +23,7 @@ export type LoopbackOptions = {
 export type LoopbackServer = {
   readonly address: string;
   readonly process: OwnedProcess;
-  /** Starts another process on the same port, after this one has ended. */
+  /** Starts another process on the same port, after this one has exited. */
   readonly startAgain: () => Promise<LoopbackServer>;
 };
 
@@ -47,7 +47,7 @@ async function start(options: LoopbackOptions, port: number): Promise<LoopbackSe
   const logFile = `${directory}/${name}.log`;
   const running = await startOwnedProcess({ name, command, args: options.args(port), logFile, directory });
   const early = new AbortController();
-  void running.ended.then(async (how) =>
+  void running.exited.then(async (how) =>
     early.abort(new Error(`cannot start ${name}: it ended (${how}); its log:\n${await readFile(logFile, "utf8")}`)),
   );
   try {

@@ -12,7 +12,10 @@ export type TestClusterOptions = Omit<OpenBaoOptions, "binary" | "directory"> &
     readonly product?: ServerProduct;
   };
 
-/** Starts a real cluster, of OpenBao or of HashiCorp Vault, in a temporary directory; `await using` (or the disposal) ends it and removes the directory. */
+/**
+ * Starts a real cluster, of OpenBao or of HashiCorp Vault, in a temporary directory; `await using` (or the disposal)
+ * stops it and removes the directory.
+ */
 export async function openBaoForTest(options: TestClusterOptions): Promise<OpenBaoCluster> {
   await using resources = new AsyncDisposableStack();
   const directory = resources.use(await temporaryDirectory());

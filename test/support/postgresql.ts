@@ -44,9 +44,9 @@ export type RunningPostgresql = AsyncDisposable & {
   readonly log: () => Promise<string>;
   /** Makes a standby a primary, and waits until it takes writes. */
   readonly promote: () => Promise<void>;
-  /** Ends it and every process of it at once with SIGKILL, as a power cut does. */
+  /** Kills it and every process of it at once with SIGKILL, as a power cut does. */
   readonly kill: () => Promise<void>;
-  /** Ends it as an administrator does (SIGINT: connections are cut, transactions rolled back). */
+  /** Stops it as an administrator does (SIGINT: connections are cut, transactions rolled back). */
   readonly stop: () => Promise<void>;
   /** Starts it again on the same port and waits until it responds. */
   readonly start: () => Promise<void>;
@@ -57,7 +57,7 @@ const FAST = { fsync: "off", full_page_writes: "off", synchronous_commit: "off" 
 const LOG = "postgresql.log";
 const run = promisify(execFile);
 
-/** Starts a server with an empty cluster of databases; disposal ends it and removes everything. */
+/** Starts a server with an empty cluster of databases; disposal stops it and removes everything. */
 export async function startPostgresql(options: PostgresqlOptions = {}): Promise<RunningPostgresql> {
   await using stack = new AsyncDisposableStack();
   const { path } = stack.use(await temporaryDirectory());
@@ -149,7 +149,7 @@ function server(location: ServerLocation, as: Ids | undefined): Omit<RunningPost
   const start = async (): Promise<void> => {
     postmaster = await startPostmaster(location, as);
     const early = new AbortController();
-    void postmaster.ended.then(async (how) => early.abort(await earlyEnd(directory, how)));
+    void postmaster.exited.then(async (how) => early.abort(await earlyEnd(directory, how)));
     await waitFor("PostgreSQL ready", async () => await execute("postgres", "SELECT 1"), { signal: early.signal });
     await execute("postgres", CREATE_ROLE);
   };

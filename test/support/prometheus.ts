@@ -60,7 +60,7 @@ export type RunningPrometheus = AsyncDisposable & {
   /** Stops and continues the process: nothing is scraped, evaluated or reported meanwhile, so every alert stays as it is. */
   readonly hold: () => void;
   readonly goOn: () => void;
-  /** Ends the process in good order, and starts it again with its data and its address. */
+  /** Stops the process gracefully, and starts it again with its data and its address. */
   readonly restart: () => Promise<void>;
   readonly stop: () => Promise<void>;
 };

@@ -1,7 +1,7 @@
 import { Agent, request } from "node:http";
 import { text } from "node:stream/consumers";
 
-/** What the parent process writes to the standard input, and then leaves open: when it closes, this program ends. */
+/** What the parent process writes to the standard input, and then leaves open: when it closes, this program exits. */
 export type RequestLoop = {
   readonly address: string;
   readonly token: string;

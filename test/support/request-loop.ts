@@ -16,13 +16,13 @@ export function startRequestLoop(settings: RequestLoop): RunningLoop {
   const child = spawn(process.execPath, [file], { stdio: ["pipe", "pipe", "inherit"] });
   let output = "";
   child.stdout.on("data", (bytes: Buffer) => void (output += String(bytes)));
-  const ended = once(child, "exit");
+  const exited = once(child, "exit");
   // Not as an argument: the token would be seen by everybody on the machine.
   child.stdin.write(JSON.stringify(settings));
   const stop = async (): Promise<void> => {
     child.stdin.destroy();
     child.kill("SIGKILL");
-    await ended;
+    await exited;
   };
   return {
     statuses: () => output.split("\n").filter(Boolean).map(Number),

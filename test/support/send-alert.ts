@@ -6,8 +6,8 @@ export type Webhook = { readonly address: string; readonly token: string };
 /** When each firing alert began: a repeat with a later start would be a new incident. */
 const starts = new Map<string, number>();
 
-/** When each alert last ended: Prometheus begins the next one after that, and an earlier start would be a late repeat. */
-const ends = new Map<string, number>();
+/** When each alert last resolved: Prometheus begins the next one after that, and an earlier start would be a late repeat. */
+const resolvedAt = new Map<string, number>();
 
 /** Says as Alertmanager that an alert with these labels fires or is resolved. */
 export async function sendAlert(
@@ -17,11 +17,11 @@ export async function sendAlert(
 ): Promise<void> {
   const key = `{}:{alertname="${labels["alertname"]}"}`;
   const now = systemClock.now();
-  const startsAt = starts.get(address + key) ?? Math.max(now - 60_000, (ends.get(address + key) ?? 0) + 1);
+  const startsAt = starts.get(address + key) ?? Math.max(now - 60_000, (resolvedAt.get(address + key) ?? 0) + 1);
   if (status === "firing") starts.set(address + key, startsAt);
   else {
     starts.delete(address + key);
-    ends.set(address + key, now);
+    resolvedAt.set(address + key, now);
   }
   const alert = {
     status,

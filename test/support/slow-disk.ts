@@ -9,10 +9,10 @@ export type SlowDisk = AsyncDisposable & { readonly mend: () => Promise<void> };
 /** Makes the disk of a process slow, as a worn or busy one is: every write to these files takes longer, or without them every fdatasync. */
 export function slowDownDisk(pid: number, milliseconds: number, files: readonly string[] = []): SlowDisk {
   const child = spawn(requireBinary("strace"), delaying(pid, milliseconds, files), { stdio: "ignore" });
-  const ended = once(child, "exit");
+  const exited = once(child, "exit");
   const mend = async (): Promise<void> => {
     child.kill("SIGTERM");
-    await ended;
+    await exited;
   };
   return { mend, [Symbol.asyncDispose]: mend };
 }

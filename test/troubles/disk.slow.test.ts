@@ -8,7 +8,7 @@ import { waitForSeries } from "./surfaces.ts";
 import { playTroubles } from "./play.ts";
 import type { Made, Stage, Trouble } from "./trouble.ts";
 
-/** Hangs the leader's disk under raft, or under these files. The cure ends its process while the disk still hangs. */
+/** Hangs the leader's disk under raft, or under these files. The fix kills its process while the disk still hangs. */
 async function hangLeader(
   { cluster, hold }: Stage,
   files: readonly string[] = ["data/raft/raft.db"],

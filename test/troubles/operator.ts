@@ -42,7 +42,7 @@ export async function repeat(times: number, deed: (turn: number) => Promise<unkn
   await Promise.all(Array.from({ length: 8 }, work));
 }
 
-/** Ends a node, starts it with its data and unseals it. */
+/** Stops a node, starts it with its data and unseals it. */
 export async function restart(node: OpenBaoNode, signal: NodeJS.Signals = "SIGKILL"): Promise<void> {
   await node.kill(signal);
   await node.start();

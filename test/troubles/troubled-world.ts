@@ -20,7 +20,7 @@ export type TroubledWorld = DrillWorld & {
   readonly beginScrapes: () => Promise<void>;
   /** Loads the shipped rules with other changes than before. */
   readonly tune: (tuning: Tuning) => Promise<void>;
-  /** Ends this before the cluster: a process with a disk that hangs cannot end. */
+  /** Disposes of this before the cluster: a process with a hanging disk cannot exit. */
   readonly hold: <T extends AsyncDisposable | Disposable>(resource: T) => T;
 };
 
@@ -38,7 +38,7 @@ export const USUAL_SCRAPE_MS = 10_000;
 /** A node that hangs takes up to 3 s of a scrape. */
 export const HANGING_SCRAPE_MS = 4000;
 
-/** Starts them, with the shipped rules changed by `tuning`; disposal ends them all. */
+/** Starts them, with the shipped rules changed by `tuning`; disposal stops them all. */
 export async function startTroubledWorld(
   cluster: TestClusterOptions,
   tuning: Tuning,

@@ -14,7 +14,7 @@ export type DatedRequest = {
   readonly names?: string;
 };
 
-/** An authority that signs what no sane one would: certificates that ended, or that have not begun. */
+/** A CA that signs what no sane one would: certificates that have expired, or are not yet valid. */
 export type DatedAuthority = Certificate & { readonly issue: (request: DatedRequest) => Promise<Certificate> };
 
 const CONFIG = `[ca]

@@ -36,14 +36,14 @@ function limitedNode({ rate, blockMs, retryAfter }: { rate: number; blockMs: num
     );
   /** What a scrape does: everything at once, within 9 s. */
   const scrape = async (call: Partial<VaultRequest> = {}) => {
-    const ends = new AbortController();
+    const controller = new AbortController();
     const pending = Array.from(
       { length: 14 },
-      async (_, index) => await ask(`sys/${index}`, { ...call, signal: ends.signal }),
+      async (_, index) => await ask(`sys/${index}`, { ...call, signal: controller.signal }),
     );
     await settled();
     await time.advance(9000);
-    ends.abort();
+    controller.abort();
     return (await Promise.all(pending)).filter((result) => result === "answered").length;
   };
   return { time, answered, refused, ask, scrape, limit };

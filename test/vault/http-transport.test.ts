@@ -245,7 +245,7 @@ describe("garbage", () => {
     await expect(read(transport)).rejects.toMatchObject({ reason: "invalid-answer" });
   });
 
-  it("is refused when it ends before it is whole", async () => {
+  it("is refused when it is truncated", async () => {
     await using server = await startRawServer((response) => {
       response.writeHead(200, { "content-length": "100" });
       response.write("{", () => response.destroy());

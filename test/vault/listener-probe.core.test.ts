@@ -161,7 +161,7 @@ describeWith(["openssl"], "what a TLS listener shows", () => {
     expect(requested).toEqual(["vault-0.internal", "localhost"]);
   });
 
-  it("ends with the first certificate of its chain that ends", async () => {
+  it("expires with the first certificate of its chain that expires", async () => {
     const [first, last] = [day(3), day(12)];
     const between = await ours.issue({ name: "between", from: day(-1), until: first, names: "" });
     const certificate = await ours.issue({ name: "below", from: day(-1), until: last, by: between });

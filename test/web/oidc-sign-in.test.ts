@@ -49,7 +49,7 @@ async function signIn({ next = "/runs", state, cookie, claims, ...parts }: Attem
 }
 
 describe("signing in at a provider", () => {
-  it("leads back to the page, with a cookie that scripts cannot read and that the sign-out ends", async () => {
+  it("leads back to the page, with a cookie that scripts cannot read and that the sign-out invalidates", async () => {
     const response = await signIn({ next: "/runbooks/sealed-node?node=vault-1" });
     const headers = { Cookie: cookiesOf(response) };
 

@@ -101,7 +101,7 @@ describe("a renamed starter", () => {
 });
 
 describe("tokenExpires", () => {
-  it("ends the token and its earlier sessions", async () => {
+  it("invalidates the token and its earlier sessions", async () => {
     const alice = { name: "alice", token: newToken() };
     await configure(alice);
     const browser = await signIn(alice.token);

@@ -189,7 +189,7 @@ export const nested: readonly RunEvent[] = [
   { type: "LoopBegun", at: NIGHT + 200, step: "rolling", items: ["vault-0", "vault-1"] },
 ];
 
-/** A run that ended well. */
+/** A resolved run. */
 export const resolved: readonly RunEvent[] = [
   ...atGate,
   { type: "GateVoted", at: NIGHT + 95_000, gate: "remove.1", by: { id: "carol", name: "Carol" } },

@@ -65,7 +65,7 @@ describe("the text of a template before a run", () => {
     expect(templateText(text, { node: "vault-2" })).toBe(shown);
   });
 
-  it("ends for any text, and leaves a text without expressions as it is", () => {
+  it("terminates for any text, and leaves a text without expressions as it is", () => {
     fc.assert(
       fc.property(fc.string({ unit: fc.constantFrom("$", "{", "}", '"', "\\", "a") }), (text) => {
         const shown = templateText(text, {});

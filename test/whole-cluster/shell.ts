@@ -33,7 +33,7 @@ export async function attend(line: string, reactions: readonly Reaction[]): Prom
     stdio: ["ignore", "pipe", "inherit"],
     timeout: TIMEOUT_MS,
   });
-  const ended = once(child, "close");
+  const exited = once(child, "close");
   let said = "";
   try {
     for await (const printed of createInterface({ input: child.stdout })) {
@@ -45,6 +45,6 @@ export async function attend(line: string, reactions: readonly Reaction[]): Prom
     child.kill();
     throw new Error(`cannot go on after:\n${said}`, { cause: error });
   }
-  await ended;
+  await exited;
   return said;
 }

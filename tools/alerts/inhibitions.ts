@@ -21,7 +21,7 @@ export function withInhibitions(example: string, problems: readonly Problem[]): 
         target?.alert === undefined
       )
         return [];
-      // A generated alert ends when its problem is explained, unless a missing fact keeps it firing.
+      // A generated alert resolves when its problem is explained, unless a missing fact keeps it firing.
       if (!BY_HAND.has(target.alert) && target.needs.length === 0) return [];
       const isOfNodes = hasNodeLabel(cause) && hasNodeLabel(target);
       return [

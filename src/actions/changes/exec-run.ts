@@ -4,7 +4,7 @@ import { defineAction, type ActionContext, type Precondition, type Probe } from 
 import type { ExecCommand } from "../services.ts";
 import { nodeRead, orUnknown, refusedCall } from "../shared/calls.ts";
 import { identityPrecondition } from "../shared/preconditions.ts";
-import { argvText, describeEnd, endedBadly, howItEnded, programFact, requireExec } from "../shared/programs.ts";
+import { argvText, describeEnd, toProgramFailure, describeExit, programFact, requireExec } from "../shared/programs.ts";
 
 const Input = z.strictObject({
   name: z.string().min(1).describe("The program's name under `exec` in the configuration."),
@@ -52,7 +52,7 @@ export const execRun = defineAction({
   perform: async (context, input) => {
     const { command, argv } = fillCommand(context, input);
     const end = await requireExec(context).run(command, argv, { signal: context.signal });
-    if (end.exitCode !== 0 || end.timedOut) throw endedBadly(command.name, end);
+    if (end.exitCode !== 0 || end.timedOut) throw toProgramFailure(command.name, end);
     return { exit_code: end.exitCode, output: end.output, cut: end.cut };
   },
   probe: async (context, input) => {
@@ -94,7 +94,7 @@ async function runVerifyCommand(context: ActionContext, { command, verify }: Fil
     return { verdict: "unknown", evidence: `${command.name} has no \`verify\`: check whether it took effect` };
   const end = await requireExec(context).verify(command, verify, { signal: context.signal });
   const { exitCode, timedOut } = end;
-  const evidence = `${argvText(verify)} ${howItEnded(end)}`;
+  const evidence = `${argvText(verify)} ${describeExit(end)}`;
   if (timedOut) return { verdict: "unknown", evidence };
   if (exitCode === 0) return { verdict: "done", evidence };
   return { verdict: command.verify.notDone.includes(exitCode) ? "not-done" : "unknown", evidence };

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { formatDuration } from "../../lib/duration.ts";
 import { defineCheck } from "../action.ts";
-import { ended } from "../sentence.ts";
+import { asSentence } from "../sentence.ts";
 import { restoreDrillsOf } from "../shared/restore-drills.ts";
 
 /**
@@ -25,7 +25,7 @@ export const backupLastDrill = defineCheck({
   }),
   sentence: (result) =>
     result.known
-      ? `The last restore drill ${result.passed ? "passed" : "failed"}: ${ended(result.summary)}`
+      ? `The last restore drill ${result.passed ? "passed" : "failed"}: ${asSentence(result.summary)}`
       : "No restore drill is known.",
   policy: [],
   read: async (context, { destination }) => {

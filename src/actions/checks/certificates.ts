@@ -29,8 +29,8 @@ const Shown = z.object({
 type Shown = z.infer<typeof Shown>;
 
 /**
- * Reads the certificate in the handshake, so it also sees one that has ended or that sealwatch does not trust. Nothing
- * is sent over such a connection.
+ * Reads the certificate in the handshake, so it also sees one that has expired or that sealwatch does not trust.
+ * Nothing is sent over such a connection.
  */
 export const certificates = defineCheck({
   name: "vault.certificates",

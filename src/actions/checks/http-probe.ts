@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { defineCheck } from "../action.ts";
-import { ended } from "../sentence.ts";
+import { asSentence } from "../sentence.ts";
 import { requiredService } from "../services.ts";
 
 /** Requests a configured URL without any token. Reports only the status code and the time, never the body. */
@@ -20,7 +20,7 @@ export const httpProbe = defineCheck({
   sentence: (result, { target }) =>
     result.reached
       ? `${target} answers with HTTP ${result.status}.`
-      : `${target} is unreachable: ${ended(result.failure)}`,
+      : `${target} is unreachable: ${asSentence(result.failure)}`,
   policy: [],
   read: async ({ services, signal }, { target }) => {
     const probes = requiredService(services.httpProbes, {

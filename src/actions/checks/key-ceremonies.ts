@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
-import { ended } from "../sentence.ts";
+import { asSentence } from "../sentence.ts";
 import { nodeRead, unlessFailed } from "../shared/calls.ts";
 import { CEREMONY_POLICY, readCeremonyPrecondition } from "../shared/preconditions.ts";
 
@@ -19,7 +19,7 @@ export const keyCeremonies = defineCheck({
     summary: z.string().describe("What was found and what could not be checked, as text."),
     migrating_names: z.array(z.string()).describe("Nodes that report a pending seal migration."),
   }),
-  sentence: (result) => `Key ceremonies: ${ended(result.summary)}`,
+  sentence: (result) => `Key ceremonies: ${asSentence(result.summary)}`,
   policy: CEREMONY_POLICY,
   read: async (context) => {
     const active = await context.cluster.activeNode(nodeRead(context));

@@ -3,7 +3,7 @@ import type { KeyReport } from "../../kms/report.ts";
 import { formatIsoTime } from "../../lib/iso-time.ts";
 import { KEY_CONDITIONS, OWN_VIEW } from "../../lib/key-condition.ts";
 import { defineCheck } from "../action.ts";
-import { ended } from "../sentence.ts";
+import { asSentence } from "../sentence.ts";
 
 /** Queries each KMS now. Does not call the cluster, so it also works when every node is sealed or gone. */
 export const kmsKeys = defineCheck({
@@ -30,7 +30,7 @@ export const kmsKeys = defineCheck({
       .describe("The provider's command that enables that key or cancels its deletion; empty if there is none."),
   }),
   sentence: (result) =>
-    result.configured ? ended(result.says) : "Not checked: no KMS key is configured under `kmsKeys`.",
+    result.configured ? asSentence(result.says) : "Not checked: no KMS key is configured under `kmsKeys`.",
   policy: [],
   // Longer than the key services get, so that one that hangs is `unreachable` and does not fail the step.
   readWithinMs: 30_000,

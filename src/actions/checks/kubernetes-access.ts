@@ -2,7 +2,7 @@ import { z } from "zod";
 import { FailureError } from "../../lib/failure.ts";
 import { PERMISSIONS } from "../../lib/kubernetes-role.ts";
 import { defineCheck } from "../action.ts";
-import { ended } from "../sentence.ts";
+import { asSentence } from "../sentence.ts";
 
 /** An emergency must not wait for an API server that is away. */
 const TIMEOUT_MS = 4000;
@@ -20,7 +20,7 @@ export const kubernetesAccess = defineCheck({
     stateful_set: z.string().describe("The StatefulSet's name; empty if none is configured."),
     summary: z.string().describe("All of that as a sentence without a full stop, with the reason if it cannot read."),
   }),
-  sentence: (result) => ended(result.summary),
+  sentence: (result) => asSentence(result.summary),
   policy: [],
   kubernetes: [PERMISSIONS.getStatefulSet],
   read: async ({ cluster, services, signal }) => {

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { PERMISSIONS } from "../../lib/kubernetes-role.ts";
 import { defineCheck } from "../action.ts";
-import { ended } from "../sentence.ts";
+import { asSentence } from "../sentence.ts";
 import { evaluateEviction } from "../shared/kubernetes/budgets.ts";
 import { KUBERNETES_LIMITS, podNameOf, workloadOf } from "../shared/kubernetes/workload.ts";
 
@@ -15,7 +15,7 @@ export const kubernetesDisruptionBudget = defineCheck({
     why: z.string().describe("The reason, as part of a sentence."),
   }),
   sentence: (result, { node }) =>
-    `The pod of ${node} ${result.allows ? "can" : "cannot"} be evicted: ${ended(result.why)}`,
+    `The pod of ${node} ${result.allows ? "can" : "cannot"} be evicted: ${asSentence(result.why)}`,
   policy: [],
   kubernetes: [PERMISSIONS.getPod, PERMISSIONS.listBudgets],
   ...KUBERNETES_LIMITS,

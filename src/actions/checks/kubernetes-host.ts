@@ -3,7 +3,7 @@ import type { Host } from "../../kubernetes/workload.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { PERMISSIONS } from "../../lib/kubernetes-role.ts";
 import { defineCheck } from "../action.ts";
-import { ended } from "../sentence.ts";
+import { asSentence } from "../sentence.ts";
 import { KUBERNETES_LIMITS, podNameOf, workloadOf } from "../shared/kubernetes/workload.ts";
 
 /** Reading hosts takes a ClusterRole, which many sites do not give. So a refusal is a result. */
@@ -20,7 +20,7 @@ export const kubernetesHost = defineCheck({
       .describe("`gone`, `silent`, `not ready`, `cordoned`, and conditions such as `DiskPressure`."),
     summary: z.string().describe("All of that as a sentence without a full stop."),
   }),
-  sentence: (result) => ended(result.summary),
+  sentence: (result) => asSentence(result.summary),
   policy: [],
   kubernetes: [PERMISSIONS.getPod, PERMISSIONS.getHost],
   ...KUBERNETES_LIMITS,

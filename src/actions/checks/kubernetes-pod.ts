@@ -2,7 +2,7 @@ import { z } from "zod";
 import type { Pod } from "../../kubernetes/workload.ts";
 import { PERMISSIONS } from "../../lib/kubernetes-role.ts";
 import { defineCheck } from "../action.ts";
-import { ended } from "../sentence.ts";
+import { asSentence } from "../sentence.ts";
 import { KUBERNETES_LIMITS, podNameOf, workloadOf } from "../shared/kubernetes/workload.ts";
 
 export const kubernetesPod = defineCheck({
@@ -23,7 +23,7 @@ export const kubernetesPod = defineCheck({
     host: z.string().describe("The Kubernetes node that it is on; empty until it is scheduled."),
     summary: z.string().describe("All of that as a sentence without a full stop."),
   }),
-  sentence: (result) => ended(result.summary),
+  sentence: (result) => asSentence(result.summary),
   policy: [],
   kubernetes: [PERMISSIONS.getPod],
   ...KUBERNETES_LIMITS,

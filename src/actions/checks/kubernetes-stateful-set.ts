@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { PERMISSIONS } from "../../lib/kubernetes-role.ts";
 import { defineCheck } from "../action.ts";
-import { ended } from "../sentence.ts";
+import { asSentence } from "../sentence.ts";
 import {
   isOutdated,
   KUBERNETES_LIMITS,
@@ -40,7 +40,7 @@ export const kubernetesStatefulSet = defineCheck({
     managers: Names.describe("What seems to manage it: `Argo CD`, `Flux`, `an operator`."),
     summary: z.string().describe("Its pods, image and strategy as a sentence without a full stop."),
   }),
-  sentence: (result) => ended(result.summary),
+  sentence: (result) => asSentence(result.summary),
   policy: [],
   kubernetes: [PERMISSIONS.getStatefulSet, PERMISSIONS.listPods, PERMISSIONS.listClaims],
   ...KUBERNETES_LIMITS,

@@ -2,7 +2,7 @@ import { z } from "zod";
 import type { Claim } from "../../kubernetes/workload.ts";
 import { PERMISSIONS } from "../../lib/kubernetes-role.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
-import { ended } from "../sentence.ts";
+import { asSentence } from "../sentence.ts";
 import { unlessFailed } from "../shared/calls.ts";
 import { dataClaimNameOf, KUBERNETES_LIMITS, podNameOf, workloadOf } from "../shared/kubernetes/workload.ts";
 
@@ -31,7 +31,7 @@ export const kubernetesVolumes = defineCheck({
     words: z.array(z.string()).describe("The claims as text, one line each."),
   }),
   sentence: (result, { node }) =>
-    result.words.length === 0 ? `${node} has no volume claim.` : ended(result.words.join("; ")),
+    result.words.length === 0 ? `${node} has no volume claim.` : asSentence(result.words.join("; ")),
   policy: [],
   kubernetes: [PERMISSIONS.getStatefulSet, PERMISSIONS.listClaims],
   ...KUBERNETES_LIMITS,

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { defineCheck } from "../action.ts";
-import { ended } from "../sentence.ts";
+import { asSentence } from "../sentence.ts";
 import type { Host } from "../shared/host.ts";
 import { SLOW, whole } from "../shared/latency/causes.ts";
 import { describeStorage, diagnose, type Diagnosis } from "../shared/latency/diagnosis.ts";
@@ -120,7 +120,7 @@ export const latency = defineCheck({
     fullest_disk_percent: z.number().describe("How full that file system is, 0 to 100; -1 if it is not reported."),
     numbers: z.string().describe("The main numbers as one line of text."),
   }),
-  sentence: (result) => `Latency on ${result.node}: ${ended(result.reason)}`,
+  sentence: (result) => `Latency on ${result.node}: ${asSentence(result.reason)}`,
   policy: [
     { path: "auth/token/lookup-self", capabilities: ["read"] },
     { path: "sys/host-info", capabilities: ["read"] },
@@ -174,7 +174,7 @@ function diagnosisOutput({ cause, score, reason, causes, local }: Diagnosis) {
     cause,
     score: round(score),
     reason,
-    finding: `${HEADLINES[cause]}: ${ended(reason)}`,
+    finding: `${HEADLINES[cause]}: ${asSentence(reason)}`,
     others: rest.join("; "),
     causes: causes.map((each) => ({ ...each, score: round(each.score) })),
     local,

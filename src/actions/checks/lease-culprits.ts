@@ -72,7 +72,7 @@ export const leaseCulprits = defineCheck({
     const search = await searchQuickly(context);
     const largest = largestPrefixes(search.mounts).slice(0, SHOWN);
     const [first] = largest;
-    const ended = whyEnded(search);
+    const stopReason = stopReasonOf(search);
     const culprits = largest.map(({ level, leases, more }) => ({ prefix: pathOf(level), leases, more }));
     return {
       ...(culprits[0] ?? { prefix: "", leases: 0, more: false }),
@@ -82,20 +82,20 @@ export const leaseCulprits = defineCheck({
         .map(({ prefix, leases: count, more }) => `\`${prefix}\`: ${describeCount({ count, more })}`)
         .join("\n"),
       counted: search.counted,
-      complete: ended === "",
-      ended,
+      complete: stopReason === "",
+      ended: stopReason,
       lists: search.requests,
       total_known: search.total !== undefined,
       total: search.total ?? 0,
       unseen: search.unseen ?? 0,
-      gap: ended === "" ? "" : describeGap(search, ended),
+      gap: stopReason === "" ? "" : describeGap(search, stopReason),
       significant: first !== undefined && isSignificant(first, search),
     };
   },
 });
 
 type Search = LeaseSearch<"time" | "slow">;
-type Ended = "lists" | "time" | "slow" | "namespaces" | "unseen";
+type StopReason = "lists" | "time" | "slow" | "namespaces" | "unseen";
 
 async function searchQuickly(context: ActionContext): Promise<Search> {
   const { clock, cluster, signal } = context;
@@ -122,7 +122,7 @@ async function searchQuickly(context: ActionContext): Promise<Search> {
   return search;
 }
 
-function whyEnded({ shortfall }: Search): Ended | "" {
+function stopReasonOf({ shortfall }: Search): StopReason | "" {
   if (typeof shortfall === "object") return "slow";
   return shortfall === "max-requests" || shortfall === "max-depth" ? "lists" : (shortfall ?? "");
 }
@@ -134,20 +134,20 @@ function isSignificant({ level, leases }: LargePrefix, { total, counted, unseen,
   return size >= Math.max(total ?? 0, counted) * NOTABLE_SHARE;
 }
 
-const STOPS: Readonly<Partial<Record<Ended, string>>> = {
+const STOPS: Readonly<Partial<Record<StopReason, string>>> = {
   lists: "There are too many prefixes to list.",
   time: `The search stopped after ${MAX_MS / 1000} s.`,
   slow: "The search stopped because Vault lists slowly.",
 };
 
-function describeGap({ total, unseen = 0, skipped }: Search, ended: Ended): string {
+function describeGap({ total, unseen = 0, skipped }: Search, stopReason: StopReason): string {
   const amount =
     unseen === 0 ? "sealwatch may not have seen every lease." : `sealwatch has not seen ${unseen} of ${total} leases.`;
   const closed = [...skipped].flatMap(([namespace, failure]) =>
     failure === undefined ? [] : [describeClosed(namespace, failure)],
   );
   const more = closed.length > SHOWN ? [`${closed.length - SHOWN} more namespaces were not searched.`] : [];
-  return [amount, STOPS[ended] ?? [], closed.slice(0, SHOWN), more].flat().join(" ");
+  return [amount, STOPS[stopReason] ?? [], closed.slice(0, SHOWN), more].flat().join(" ");
 }
 
 function describeClosed(namespace: string, failure: Failure): string {

@@ -2,7 +2,7 @@ import { z } from "zod";
 import { LIST_LEASES_POLICY } from "../../diagnosis/leases/list-leases.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
-import { ended } from "../sentence.ts";
+import { asSentence } from "../sentence.ts";
 import { nodeRead } from "../shared/calls.ts";
 import {
   canonicalPrefix,
@@ -64,7 +64,7 @@ export const leasePrefix = defineCheck({
   sentence: (result) =>
     result.allowed
       ? `${result.prefix} has ${result.count}.`
-      : `${result.prefix} cannot be revoked: ${ended(result.why)}`,
+      : `${result.prefix} cannot be revoked: ${asSentence(result.why)}`,
   policy: [...SCOPE_POLICY, ...LIST_LEASES_POLICY, ...LEASE_LOOKUP_POLICY],
   read: async (context, { prefix: given }) => {
     const active = await context.cluster.activeNode(nodeRead(context));
@@ -101,7 +101,7 @@ const NOTHING = {
   longest_seconds: 0,
 };
 
-/** Ignores leases that have ended since they were listed. */
+/** Ignores leases that have expired or been revoked since they were listed. */
 async function readLongest(
   context: ActionContext,
   active: VaultNode,

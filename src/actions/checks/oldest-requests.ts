@@ -13,7 +13,7 @@ const STUCK_SECONDS = 5;
 /** These last as long as their callers want. */
 const STREAMS = /(?:^|\/)sys\/(?:monitor|events\/|pprof\/|storage\/raft\/snapshot)/u;
 
-/** A request that has not ended is in no metric and has no response in the audit log. */
+/** A request that has not finished is in no metric and has no response in the audit log. */
 export const oldestRequests = defineCheck({
   name: "vault.oldest-requests",
   summary: "Find requests that hang on the active node",

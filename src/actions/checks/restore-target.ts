@@ -3,7 +3,7 @@ import type { NodeState } from "../../diagnosis/node-state.ts";
 import { claimOf, type NodeStatus } from "../../diagnosis/observation.ts";
 import { compareVersions, parseVersion } from "../../lib/version.ts";
 import { defineCheck } from "../action.ts";
-import { ended } from "../sentence.ts";
+import { asSentence } from "../sentence.ts";
 import { observeNode } from "../shared/nodes.ts";
 
 const Wanted = z.strictObject({
@@ -39,7 +39,7 @@ export const restoreTarget = defineCheck({
     expected_nodes: z.int().describe("How many nodes the whole cluster should have, even while discovery finds fewer."),
   }),
   sentence: (result, { node }) =>
-    `${node} is ${result.state === "silent" ? "unreachable" : result.state}.${result.unfit === "" ? "" : ` It cannot take the snapshot: ${ended(result.unfit)}`}`,
+    `${node} is ${result.state === "silent" ? "unreachable" : result.state}.${result.unfit === "" ? "" : ` It cannot take the snapshot: ${asSentence(result.unfit)}`}`,
   policy: [],
   read: async (context, wanted) => {
     const node = context.cluster.node(wanted.node);

@@ -3,7 +3,7 @@ import { FOLLOWER_LAG } from "../../diagnosis/limits.ts";
 import type { SysSealStatus } from "../../vault/endpoints/seal.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { defineCheck, type ActionContext } from "../action.ts";
-import { ended } from "../sentence.ts";
+import { asSentence } from "../sentence.ts";
 import { nodeRead, unlessFailed } from "../shared/calls.ts";
 import { completeView, readNodeStates, type NodeReading } from "../shared/nodes.ts";
 import { readActiveIfLed } from "../shared/preconditions.ts";
@@ -69,7 +69,7 @@ export const sealMigration = defineCheck({
     progress: z.int().describe("How many shares `node` was given in the current attempt to unseal it."),
     at_seconds: z.int().describe("When this was read: Unix time in seconds."),
   }),
-  sentence: (result) => `${ended(result.says)}${result.settled ? "" : ` Not ready: ${result.waits_for}.`}`,
+  sentence: (result) => `${asSentence(result.says)}${result.settled ? "" : ` Not ready: ${result.waits_for}.`}`,
   policy: RAFT_VIEW_POLICY,
   read: async (context, { to, node }) => {
     const address = node === undefined ? "" : context.cluster.node(node).address;

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { formatDuration } from "../../lib/duration.ts";
 import { defineCheck } from "../action.ts";
-import { ended } from "../sentence.ts";
+import { asSentence } from "../sentence.ts";
 import { requiredService, type ReadAccess } from "../services.ts";
 import { nodeRead } from "../shared/calls.ts";
 
@@ -44,11 +44,11 @@ export const readAccess = defineCheck({
           ? `sealwatch's token works, and ${lifetime}.`
           : `sealwatch logs in by ${kind}, and renews its own token.`,
       unconfigured: "The cluster has neither `token` nor `auth` in sealwatch's configuration.",
-      unreadable: `sealwatch's secret is missing or unusable: ${ended(why)}`,
+      unreadable: `sealwatch's secret is missing or unusable: ${asSentence(why)}`,
       refused:
         kind === "token"
           ? "sealwatch's token is refused: it has expired, was revoked, or belongs to another cluster."
-          : `sealwatch's login fails: ${ended(why)}`,
+          : `sealwatch's login fails: ${asSentence(why)}`,
       "too-small": `sealwatch's token is valid, but its policy lacks ${lacks.join(", ")}.`,
       root: "sealwatch has a root token, and must not keep it.",
       ending: `sealwatch's token ${lifetime}, and nothing renews it.`,

@@ -17,7 +17,7 @@ import {
 } from "../action.ts";
 import { nodeRead } from "../shared/calls.ts";
 import { identityPrecondition, readActivePreconditions, readPermittedPrecondition } from "../shared/preconditions.ts";
-import { argvText, endedBadly, describeEnd, howItEnded, programFact } from "../shared/programs.ts";
+import { argvText, toProgramFailure, describeEnd, describeExit, programFact } from "../shared/programs.ts";
 import { deliver, fillHttp, httpFact, httpText, isExpected, requireHttp, unexpectedStatus } from "./http-request.ts";
 import { declaredOutputs, readOutputs, replyOf } from "./outputs.ts";
 import { programReply, runProgram } from "./program.ts";
@@ -182,12 +182,12 @@ async function run(context: ActionContext, filled: Filled, program: NonNullable<
     return Object.keys(call.outputs).length === 0
       ? { exit_code: end.exitCode, output: end.output, cut: end.cut }
       : { exit_code: end.exitCode, ...readOutputs(call, programReply(end)) };
-  if (changes) throw endedBadly(call.name, end);
+  if (changes) throw toProgramFailure(call.name, end);
   const last = end.output.trimEnd().split("\n").slice(-3).join(" / ");
   throw new FailureError({
     reason: end.timedOut ? "timeout" : "server-error",
     retryable: true,
-    message: `cannot read ${call.name}: it ${howItEnded(end)}${last === "" ? "" : `, and wrote: ${last}`}; check the program, or add its exit code to \`program.expect\` in the configuration`,
+    message: `cannot read ${call.name}: it ${describeExit(end)}${last === "" ? "" : `, and wrote: ${last}`}; check the program, or add its exit code to \`program.expect\` in the configuration`,
   });
 }
 

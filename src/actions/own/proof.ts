@@ -2,7 +2,7 @@ import { z } from "zod";
 import type { CallProof } from "../../config/sections/calls.ts";
 import { FailureError } from "../../lib/failure.ts";
 import type { ActionContext, Precondition, Probe, ProbedAttempt } from "../action.ts";
-import { argvText, howItEnded } from "../shared/programs.ts";
+import { argvText, describeExit } from "../shared/programs.ts";
 import { fillHttp, httpText, isExpected, requireHttp } from "./http-request.ts";
 import { isWhole, pick, replyOf, shownValue, type Reply } from "./outputs.ts";
 import { programReply, runProgram } from "./program.ts";
@@ -136,7 +136,7 @@ async function read(context: ActionContext, filled: Filled, { request, http, pro
   }
   if (program === undefined) return { reply: "unclear", said: "names nothing to read" };
   const end = await runProgram(context, filled, program, { changes: false, timeoutMs: PROOF_MS });
-  const said = howItEnded(end);
+  const said = describeExit(end);
   if (end.timedOut) return { reply: "unclear", said };
   if (end.exitCode === 0) return { reply: programReply(end), said };
   return { reply: program.notDone.includes(end.exitCode) ? "nothing" : "unclear", said };

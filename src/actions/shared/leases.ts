@@ -90,7 +90,7 @@ export async function readLeaseTotal(context: ActionContext, active: VaultNode):
 
 export const LEASE_LOOKUP_POLICY = withChildNamespaces([{ path: "sys/leases/lookup", capabilities: ["update"] }]);
 
-/** Undefined if the lease has ended. */
+/** Undefined if the lease no longer exists. */
 export async function readLease(
   context: ActionContext,
   active: VaultNode,

@@ -28,8 +28,8 @@ export async function programFact(
 }
 
 /** The reason must not be one that means "nothing was done": it is unknown how far the program got. */
-export function endedBadly(name: string, end: ProcessEnd): ProgramFailure {
-  const message = `cannot tell whether ${name} succeeded: it ${howItEnded(end)}; check what it did`;
+export function toProgramFailure(name: string, end: ProcessEnd): ProgramFailure {
+  const message = `cannot tell whether ${name} succeeded: it ${describeExit(end)}; check what it did`;
   const failure = { reason: end.timedOut ? "timeout" : "server-error", retryable: false, message } as const;
   return new ProgramFailure(failure, { text: end.output, cut: end.cut });
 }
@@ -40,7 +40,7 @@ export function describeEnd({ exit_code: code = 0, output, cut }: Values) {
   return { text: `ended with code ${JSON.stringify(code)}`, ...printed };
 }
 
-export function howItEnded({ exitCode, endedBy, timedOut }: ProcessEnd): string {
+export function describeExit({ exitCode, endedBy, timedOut }: ProcessEnd): string {
   if (timedOut) return "timed out and was stopped";
   return endedBy === "" ? `ended with code ${exitCode}` : `was ended by ${endedBy}`;
 }

@@ -60,7 +60,7 @@ export async function followRevocation(context: ActionContext, active: VaultNode
   const ageMs = context.clock.now() - at;
   const atWork = `Vault is still revoking${work?.leases === undefined ? "" : `, the cluster has ${work.leases} leases left`}, nothing to repeat`;
   if (tokens.every(({ expires, ttlSeconds }) => expires !== "" && ttlSeconds <= 0)) {
-    const children = work?.endsChildren === true ? atWork : "its children may still work";
+    const children = work?.isRevokingChildren === true ? atWork : "its children may still work";
     return {
       verdict: ageMs > FOLLOWED_MS.refused ? "unknown" : "under-way",
       evidence: `${evidence}, but already refuses it; ${children}`,
@@ -71,7 +71,7 @@ export async function followRevocation(context: ActionContext, active: VaultNode
       verdict: "unknown",
       evidence: `${evidence}, and its metrics do not show whether it is revoking the children`,
     };
-  if (!work.endsChildren) return { verdict: "not-done", evidence };
+  if (!work.isRevokingChildren) return { verdict: "not-done", evidence };
   if (ageMs > FOLLOWED_MS.working)
     return {
       verdict: "unknown",
@@ -84,9 +84,9 @@ async function readWork(context: ActionContext, active: VaultNode) {
   const first = countRevocations(await readCounters(active, nodeRead(context)));
   await pause(context, APART_MS);
   const { children, leases } = countRevocations(await readCounters(active, nodeRead(context)));
-  const endsChildren = children > first.children;
+  const isRevokingChildren = children > first.children;
   // Without the gauge, a telemetry filter hides the counters of revocations too.
-  return endsChildren || leases !== undefined ? { endsChildren, leases } : undefined;
+  return isRevokingChildren || leases !== undefined ? { isRevokingChildren, leases } : undefined;
 }
 
 export const ListInput = z.strictObject({

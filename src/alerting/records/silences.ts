@@ -19,7 +19,7 @@ export type HidingSilence = Silence & { readonly hides: readonly string[] };
 /** The silences of one alert group. */
 export type GroupSilences = {
   readonly active: readonly HidingSilence[];
-  /** When an alert's last silence ended, by its fingerprint. */
+  /** When an alert's last silence expired, by its fingerprint. */
   readonly ended?: Readonly<Record<string, Timestamp>> | undefined;
   /** True while Alertmanager does not respond. */
   readonly isUnconfirmed?: boolean | undefined;
@@ -61,9 +61,9 @@ export type Muting = {
   readonly silences: readonly Silence[];
   /** Fingerprints of the alerts under a silence. */
   readonly silenced: ReadonlySet<string>;
-  /** Fingerprints of the alerts that are or were under a silence, and may have ended without a notification. */
+  /** Fingerprints of the alerts that are or were under a silence, and may have resolved without a notification. */
   readonly unknown: ReadonlySet<string>;
-  /** Set if a silence has ended and no notification came since. */
+  /** Set if a silence has expired and no notification came since. */
   readonly endedAt: Timestamp | undefined;
   readonly isUnconfirmed: boolean;
 };

@@ -1,7 +1,7 @@
 import { Archived } from "../../cloud/object-failures.ts";
 import type { Clock, Timestamp } from "../../lib/clock.ts";
 import { FailureError, type FailureReason } from "../../lib/failure.ts";
-import { createContentCheck, FIRST_BYTES, LAST_BYTES, type ContentCheck, type Ends } from "../content-check.ts";
+import { createContentCheck, FIRST_BYTES, LAST_BYTES, type ContentCheck, type HeadAndTail } from "../content-check.ts";
 import {
   kindOfName,
   suffixFor,
@@ -166,17 +166,17 @@ function copyOf({ tally, ignored }: Sums): Sums {
 }
 
 async function conclude({ storage, check, signal }: Walk, { tally, ignored }: Sums): Promise<BackupListing> {
-  const findings = await check(tally.newest(), async (object) => await readEnds(storage, object, signal));
+  const findings = await check(tally.newest(), async (object) => await readHeadAndTail(storage, object, signal));
   return { ...tally.listing(findings), ...ignored.listing() };
 }
 
 const UNREADABLE: ReadonlySet<FailureReason> = new Set(["denied", "refused"]);
 
-async function readEnds(
+async function readHeadAndTail(
   storage: BackupStorage,
   { name, sizeBytes }: BackupObject,
   signal: AbortSignal,
-): Promise<Ends | undefined> {
+): Promise<HeadAndTail | undefined> {
   const read = async (start: number, length: number): Promise<Uint8Array> => {
     let bytes = Buffer.alloc(0);
     for await (const piece of storage.read(name, { signal, range: { start, length } })) {

@@ -18,14 +18,14 @@ const CronJob = z.object({
     .object({
       active: z.array(z.unknown()).optional(),
       lastScheduleTime: Time.optional(),
-      /** When the last job that succeeded ended. */
+      /** When the last successful job finished. */
       lastSuccessfulTime: Time.optional(),
     })
     .default({}),
 });
 type CronJob = z.infer<typeof CronJob>;
 
-/** A Kubernetes CronJob that makes backups. Its success only says that its containers ended with exit code 0. */
+/** A Kubernetes CronJob that makes backups. Its success only says that its containers exited with code 0. */
 export function createCronJobDestination(name: string, address: CronJobAddress): DestinationClient {
   return { name, list: async (signal) => listingOfReport(reportOf(await getCronJob(address, signal), address)) };
 }

@@ -1,6 +1,6 @@
 import { open, realpath } from "node:fs/promises";
 import path from "node:path";
-import { createContentCheck, FIRST_BYTES, LAST_BYTES, type ContentCheck, type Ends } from "../content-check.ts";
+import { createContentCheck, FIRST_BYTES, LAST_BYTES, type ContentCheck, type HeadAndTail } from "../content-check.ts";
 import {
   kindOfName,
   namesLatest,
@@ -72,14 +72,14 @@ async function listDirectory({ directory, prefix, signal, check, ...suffixes }: 
   }
   const findings = await check(tally.newest(), async (object) => {
     signal.throwIfAborted();
-    return await readEnds(pathOf(directory, object.rawName ?? Buffer.from(object.name)), object);
+    return await readHeadAndTail(pathOf(directory, object.rawName ?? Buffer.from(object.name)), object);
   });
   signal.throwIfAborted();
   return { ...tally.listing(findings), ...ignored.listing() };
 }
 
 /** Undefined if sealwatch may list the directory but not read the file. */
-async function readEnds(file: Buffer, { sizeBytes }: BackupObject): Promise<Ends | undefined> {
+async function readHeadAndTail(file: Buffer, { sizeBytes }: BackupObject): Promise<HeadAndTail | undefined> {
   try {
     await using handle = await open(file);
     const readAt = async (length: number, position: number): Promise<Uint8Array> => {

@@ -152,11 +152,11 @@ async function* list(call: Call, from: string | undefined) {
 async function* read(call: Call, key: string, range?: { readonly start: number; readonly length: number }) {
   try {
     const bucket = await openBucket(call);
-    const ends = range === undefined ? {} : { start: range.start, end: range.start + range.length - 1 };
+    const bounds = range === undefined ? {} : { start: range.start, end: range.start + range.length - 1 };
     // The SDK's CRC32C is slow, and a snapshot has checksums of its own.
     yield* bucket
       .file(key)
-      .createReadStream({ decompress: false, validation: false, ...ends }) as AsyncIterable<Buffer>;
+      .createReadStream({ decompress: false, validation: false, ...bounds }) as AsyncIterable<Buffer>;
   } catch (error) {
     throw call.failure(await whatIsMissing(call, error));
   }

@@ -152,9 +152,9 @@ async function poll<T>(
     });
     signal.throwIfAborted();
     if (seen !== undefined) return seen;
-    const { trouble, hasEnded } = server.observe();
+    const { trouble, hasExited } = server.observe();
     if (trouble !== undefined) throw refusal(`the scratch server cannot ${task}: ${trouble}`);
-    if (hasEnded) throw refusal(`the scratch server exited before it could ${task}; check its free memory`);
+    if (hasExited) throw refusal(`the scratch server exited before it could ${task}; check its free memory`);
     await wait(POLL_MS, timers, signal);
   } while (clock.now() < deadline);
   return undefined;

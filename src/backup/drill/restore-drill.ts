@@ -182,7 +182,7 @@ async function findLoginLacks({ credentials, environment }: PreflightOptions): P
   );
 }
 
-/** Logs in at most once. The token is neither renewed nor revoked: it ends with the copy. */
+/** Logs in at most once. The token is neither renewed nor revoked: it is destroyed with the copy. */
 function copyReader(server: ScratchServer, request: RestoreDrillRequest & DrillSetup, signal: AbortSignal): Read {
   const { config, environment, credentials } = request;
   const call = { signal, timeoutMs: READ_COPY_MS };

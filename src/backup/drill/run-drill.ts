@@ -26,9 +26,9 @@ export async function runDrill(drill: Drill, onStage?: (stage: DrillStage) => vo
   const stage: Stage = async (name, task) => {
     const began = clock.now();
     const end = (ok: boolean, text: string): void => {
-      const ended = { name, ok, durationMs: clock.now() - began, text: safe(text) };
-      stages.push(ended);
-      if (!signal.aborted) onStage?.(ended);
+      const finished = { name, ok, durationMs: clock.now() - began, text: safe(text) };
+      stages.push(finished);
+      if (!signal.aborted) onStage?.(finished);
     };
     try {
       if (!signal.aborted) progress(BEGINNINGS[name]);

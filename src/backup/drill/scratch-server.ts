@@ -6,7 +6,7 @@ export type ServerProgram = { readonly product: "vault" | "openbao"; readonly ve
 
 /** What the server's log and its isolation have shown. None of it names a secret or a storage key. */
 export type Observations = {
-  readonly hasEnded: boolean;
+  readonly hasExited: boolean;
   /** Why the server cannot start, restore or become active. Waiting longer will not help. */
   readonly trouble: string | undefined;
   /** The `host:port` of servers that it tried to reach and was refused. */
@@ -45,14 +45,14 @@ export type ScratchServer = {
   readonly keep: (piece: Uint8Array) => Promise<void>;
   /** Launches the server without waiting for it. One that runs is killed first, and its data stays. */
   readonly start: (seal: "shamir" | "auto") => Promise<void>;
-  /** Needs no closing: `destroy` ends the connections. */
+  /** Needs no closing: `destroy` closes the connections. */
   readonly connect: (tokens?: Tokens, namespace?: string) => VaultTransport;
   /** Sends the stored snapshot to `snapshot-force`. The server responds before it restores. */
   readonly restore: (rootToken: Secret, signal: AbortSignal) => Promise<void>;
   /** For the holders of key shares: `on HOST, as USER, run: COMMAND`. */
   readonly howToUnseal: string;
   readonly observe: () => Observations;
-  /** Returns when the server has ended and its data is gone. */
+  /** Returns when the server has exited and its data is gone. */
   readonly destroy: () => Promise<void>;
 };
 

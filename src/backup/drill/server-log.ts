@@ -9,7 +9,7 @@ export type ServerLog = {
   readonly read: (line: string) => void;
   /** Forgets the trouble of the process that has ended. */
   readonly restart: () => void;
-  readonly observe: () => Omit<Observations, "hasEnded" | "refused" | "isDiskFull">;
+  readonly observe: () => Omit<Observations, "hasExited" | "refused" | "isDiskFull">;
 };
 
 const Entry = z.object({

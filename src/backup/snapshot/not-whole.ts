@@ -43,8 +43,8 @@ export class NotWhole extends Error {
 
 /** For a snapshot that came straight from a server. */
 export function notWholeFailure(name: string, { finding, message }: NotWhole): FailureError {
-  const hasEndedEarly = finding === "empty" || finding === "truncated" || finding === "unsealed";
-  const advice = hasEndedEarly
+  const isIncomplete = finding === "empty" || finding === "truncated" || finding === "unsealed";
+  const advice = isIncomplete
     ? "a server ends a snapshot early when it cannot reach its seal's key or read its disk: check its log"
     : "a server sends no such file: check any proxy in front of it, and try again";
   return new FailureError({

@@ -151,7 +151,7 @@ export class SnapshotAgent {
           onRetentionFailed: () => this.#note({ retentionFailures: this.#state.retentionFailures + 1 }),
         });
       });
-      // Finding the period's snapshot is no attempt, but it ends a failure: another replica has made up for it.
+      // Finding the period's snapshot is no attempt, but it clears a failure: another replica has made up for it.
       if (this.#state.taken > before.taken || before.lastAttempt?.hasSucceeded === false) end(true);
       return "done";
     } catch (error) {

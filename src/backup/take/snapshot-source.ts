@@ -23,8 +23,8 @@ export function activeNodeSource(options: SourceOptions): SnapshotSource {
     clusterId,
     withSnapshot: async ({ signal: outer }, use) => {
       const cluster = options.cluster();
-      const ended = new AbortController();
-      const call = { signal: AbortSignal.any([outer, ended.signal]) };
+      const controller = new AbortController();
+      const call = { signal: AbortSignal.any([outer, controller.signal]) };
       const ours = await clusterId(call);
       const active = await cluster.activeNode(call);
       const { clusterId: claim, version } = await active.health(call);
@@ -38,7 +38,7 @@ export function activeNodeSource(options: SourceOptions): SnapshotSource {
           return await use(origin, explainBrokenSnapshot(body));
         });
       } finally {
-        ended.abort();
+        controller.abort();
       }
     },
   };

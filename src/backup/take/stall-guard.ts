@@ -17,12 +17,12 @@ type GuardOptions = { readonly task: string; readonly limitMs: number; readonly 
 /** Before its first byte, a server reads all its data once. */
 export const STALL_MS = 300_000;
 
-/** How long ended work may take to remove what it has written. */
+/** How long aborted work may take to remove what it has written. */
 const CLEANUP_MS = 10_000;
 
 /**
- * Ends work that makes no progress. A system call on a hung disk cannot be ended, so that work is left behind. Until it
- * returns the guard starts no other, which would hang too and take one more of libuv's four threads.
+ * Aborts work that makes no progress. A system call on a hung disk cannot be aborted, so that work is left behind.
+ * Until it returns the guard starts no other, which would hang too and take one more of libuv's four threads.
  */
 export function createStallGuard({ task, limitMs, timers }: GuardOptions): StallGuard {
   let hanging: string | undefined;
@@ -31,8 +31,8 @@ export function createStallGuard({ task, limitMs, timers }: GuardOptions): Stall
 
   return async (outer, work) => {
     if (hanging !== undefined) throw failure("timeout", `an earlier attempt still waits for ${hanging}; check it`);
-    const ended = new AbortController();
-    const signal = AbortSignal.any([outer, ended.signal]);
+    const controller = new AbortController();
+    const signal = AbortSignal.any([outer, controller.signal]);
     const { promise: abandoned, reject: abandon } = Promise.withResolvers<never>();
     let cancel = (): void => {};
     const allowCleanup = (): void => {
@@ -45,7 +45,7 @@ export function createStallGuard({ task, limitMs, timers }: GuardOptions): Stall
       const why = `${party} made no progress for ${formatDuration(ms)}; check it and the network`;
       hanging = party;
       cancel();
-      cancel = timers.after(ms, () => ended.abort(failure("timeout", why)));
+      cancel = timers.after(ms, () => controller.abort(failure("timeout", why)));
     };
     signal.addEventListener("abort", allowCleanup, { once: true });
     try {
@@ -56,7 +56,7 @@ export function createStallGuard({ task, limitMs, timers }: GuardOptions): Stall
       throw signal.reason instanceof FailureError ? signal.reason : failure("aborted", "it was stopped");
     } finally {
       // This also closes a stream that the work has opened and not read.
-      ended.abort();
+      controller.abort();
       cancel();
     }
   };

@@ -42,10 +42,10 @@ export function openRemoteRuns({ io, env, idTokenFile, ...terminal }: RemoteTerm
         return response;
       },
       subscribe: (listener) => {
-        const ended = new AbortController();
+        const stopped = new AbortController();
         isFollowing = true;
-        void follow({ api, io, known, listener }, ended.signal);
-        return () => ended.abort();
+        void follow({ api, io, known, listener }, stopped.signal);
+        return () => stopped.abort();
       },
     },
     who: async () => (await api.get<Actor>("me")) ?? { id: "", name: "", role: undefined, groups: [] },

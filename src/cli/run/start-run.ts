@@ -68,9 +68,9 @@ async function loadFor(settings: ConfigSettings, first: string, rest: readonly s
   return rest.every(isInput) ? await loadRunbook(settings, first) : await loadRunbooks(settings);
 }
 
-type Ended = { readonly runId: string; readonly dryRun: boolean; readonly json: boolean };
+type ResultOptions = { readonly runId: string; readonly dryRun: boolean; readonly json: boolean };
 
-async function printResult(io: Io, access: RunAccess, { runId, dryRun, json }: Ended): Promise<void> {
+async function printResult(io: Io, access: RunAccess, { runId, dryRun, json }: ResultOptions): Promise<void> {
   const loaded = json || dryRun ? await access.runs.get(runId) : undefined;
   if (loaded === undefined) return;
   const events = await access.events(runId);
@@ -120,11 +120,11 @@ export type DryRunPlan = {
 };
 
 export function planOf(run: OpenRun | FinishedRun, events: readonly RunEvent[]): DryRunPlan {
-  const ended = events.filter((event) => event.type === "StepPlanned");
+  const plannedEvents = events.filter((event) => event.type === "StepPlanned");
   const stop = stoppingStep(run);
   return {
-    plans: ended.flatMap(({ step, plan }) => (plan === undefined ? [] : [planned(run, step, plan)])),
-    unplanned: ended
+    plans: plannedEvents.flatMap(({ step, plan }) => (plan === undefined ? [] : [planned(run, step, plan)])),
+    unplanned: plannedEvents
       .filter(
         ({ step, plan }) => plan === undefined && !Object.hasOwn(run.blocks, step) && calls(run, stepOf(run, step)),
       )

@@ -14,12 +14,12 @@ export type DemoOptions = {
   readonly port: string;
 };
 
-/** The shell's exit code for a program ended by Ctrl-C. */
+/** The shell's exit code for a program stopped by Ctrl-C. */
 const INTERRUPTED = 130;
 
 const STOP_MS = 30_000;
 
-/** Starts the demo. With `tour` it plays the tour and ends; otherwise it reads commands until Ctrl-C. */
+/** Starts the demo. With `tour` it runs the tour and exits; otherwise it reads commands until Ctrl-C. */
 export async function demo(
   io: Io,
   options: DemoOptions,

@@ -34,7 +34,10 @@ export type DoctorOptions = {
   readonly testAlertUntil?: AbortSignal | undefined;
 };
 
-/** Examines all clusters or one; exit code 1 if there is a problem. Without a test alert, it ends within 30 s even if nodes hang. */
+/**
+ * Examines all clusters or one; exit code 1 if there is a problem. Without a test alert, it finishes within 30 s even
+ * if nodes hang.
+ */
 export async function doctor(io: Io, settings: Settings, options: DoctorOptions): Promise<number> {
   const { cluster, env, json, testAlertUntil: signal } = options;
   const wanted = settings.config.clusters.filter(({ name }) => cluster === undefined || name === cluster);

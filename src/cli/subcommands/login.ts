@@ -55,11 +55,11 @@ export async function logout({ io, env }: Cli, options: LoginOptions): Promise<n
   const failure = await openServerApi(server, env, async () => token)
     .post("sign-out", {})
     .then(() => undefined, toFailure);
-  const isEnded = failure === undefined || failure.reason === "denied";
-  if (!isEnded)
+  const isSignedOut = failure === undefined || failure.reason === "denied";
+  if (!isSignedOut)
     io.err(
       `sealwatch logout: ${failure.message}; the token is deleted here, but a copy of it would work until it expires`,
     );
-  io.out(options.json ? JSON.stringify({ server, ended: isEnded }) : `signed out of ${server}`);
-  return isEnded ? EXIT.fine : EXIT.failed;
+  io.out(options.json ? JSON.stringify({ server, ended: isSignedOut }) : `signed out of ${server}`);
+  return isSignedOut ? EXIT.fine : EXIT.failed;
 }

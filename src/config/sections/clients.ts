@@ -8,7 +8,7 @@ import { LowerCaseName, NodeAddress, SecretSource, Tls } from "./values.ts";
 const MOST_TOKENS = 100;
 const MOST_CANARIES = 20;
 
-/** People copy paths with slashes at their ends, or from a URL. */
+/** People copy paths with leading or trailing slashes, or from a URL. */
 const ApiPath = z
   .string()
   .overwrite((text) => text.trim().replaceAll(/^\/+(?:v1\/)?|\/+$/gu, ""))

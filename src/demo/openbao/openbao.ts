@@ -89,8 +89,8 @@ export type OpenBaoNode = {
   readonly pid: number | undefined;
   /** Waits for the process to end. Default SIGKILL. Does nothing if it is not running. */
   readonly kill: (signal?: NodeJS.Signals) => Promise<void>;
-  /** Waits for the end of the process that was started last, and says how it ended: `code 1` or `SIGKILL`. */
-  readonly ended: () => Promise<string>;
+  /** Waits for the most recently started process to exit, and returns how: `code 1` or `SIGKILL`. */
+  readonly exited: () => Promise<string>;
   /** SIGSTOP: connections are accepted, but get no response. */
   readonly suspend: () => void;
   /** SIGCONT. */

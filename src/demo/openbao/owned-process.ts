@@ -19,8 +19,8 @@ export type ProcessOptions = {
 export type OwnedProcess = {
   readonly pid: number;
   readonly running: () => boolean;
-  /** Resolves with how the process ended: `code 1` or `SIGKILL`. */
-  readonly ended: Promise<string>;
+  /** Resolves with how the process exited: `code 1` or `SIGKILL`. */
+  readonly exited: Promise<string>;
   /** Sends a signal and waits for the end. */
   readonly kill: (signal?: NodeJS.Signals) => Promise<void>;
   /** Sends a signal and does not wait. */
@@ -45,16 +45,16 @@ export async function startOwnedProcess(options: ProcessOptions): Promise<OwnedP
   // Must run first: other exit listeners remove the directories that these processes write to.
   if (living.size === 0) process.prependOnceListener("exit", killAll);
   living.add(child);
-  const ended = endOf(child);
+  const exited = endOf(child);
   const running = (): boolean => living.has(child);
   return {
     pid: await pidOf(child, options),
     running,
-    ended,
+    exited,
     signal: (signal) => void child.kill(signal),
     kill: async (signal = "SIGKILL") => {
       if (running()) child.kill(signal);
-      await ended;
+      await exited;
     },
   };
 }

@@ -8,7 +8,7 @@ export type RaftLink = {
   readonly cut: () => void;
   /** Like `cut`, but the node's own connections to the others go on. */
   readonly refuseIncoming: () => void;
-  /** Ends `cut`, `refuseIncoming` and `delay`. */
+  /** Undoes `cut`, `refuseIncoming` and `delay`. */
   readonly mend: () => void;
   /** Delays traffic to the node, and its responses. To a leader that waits for quorum, this looks like a slow disk. */
   readonly delay: (milliseconds: number) => void;

@@ -56,7 +56,7 @@ export function createServerNode(parts: NodeParts): OpenBaoNode {
       return life.current()?.pid;
     },
     kill: async (signal) => life.current()?.kill(signal),
-    ended: life.ended,
+    exited: life.exited,
     suspend: () => mustRun(life, name).signal("SIGSTOP"),
     resume: () => mustRun(life, name).signal("SIGCONT"),
     start: life.start,
@@ -74,7 +74,7 @@ export function createServerNode(parts: NodeParts): OpenBaoNode {
 type Life = {
   readonly current: () => OwnedProcess | undefined;
   readonly start: () => Promise<void>;
-  readonly ended: () => Promise<string>;
+  readonly exited: () => Promise<string>;
   readonly useBinary: (binary: string) => void;
 };
 
@@ -98,7 +98,7 @@ function createLife(parts: NodeParts): Life {
     });
     held = started;
     const early = new AbortController();
-    void started.ended.then(async (how) => early.abort(await endedEarly(parts, how)));
+    void started.exited.then(async (how) => early.abort(await earlyExitError(parts, how)));
     const probe = (): Promise<unknown> => api({ address, method: "GET", path: "sys/health", timeoutMs: 2000 });
     try {
       await waitFor(`${name} answer on ${address}`, probe, { signal: early.signal });
@@ -107,8 +107,8 @@ function createLife(parts: NodeParts): Life {
       throw error;
     }
   };
-  const ended = async (): Promise<string> => (await held?.ended) ?? "never started";
-  return { current, start, ended, useBinary: (next) => void (binary = next) };
+  const exited = async (): Promise<string> => (await held?.exited) ?? "never started";
+  return { current, start, exited, useBinary: (next) => void (binary = next) };
 }
 
 function createSealing(parts: NodeParts, life: Life): Pick<OpenBaoNode, "seal" | "unseal" | "unsealWith"> {
@@ -165,7 +165,7 @@ function logFile(directory: string): string {
   return join(directory, "server.log");
 }
 
-async function endedEarly({ name, directory }: NodeParts, how: string): Promise<FailureError> {
+async function earlyExitError({ name, directory }: NodeParts, how: string): Promise<FailureError> {
   const log = await readFile(logFile(directory), "utf8").catch(() => "");
   const tail = redact(log.trimEnd().split("\n").slice(-LOG_TAIL_LINES).join("\n"));
   return refused(`start ${name}`, `the process ended (${how})`, `its log ends with:\n${tail}`);

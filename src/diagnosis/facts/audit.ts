@@ -36,14 +36,14 @@ export const auditing = defineFact<Auditing>({
   read: async (reads, before) => {
     const { cluster, clock, slowly } = reads;
     const { name: leader } = await reads.active();
-    const ended = await reads.auditedRead();
+    const result = await reads.auditedRead();
     const healthMs = (await reads.everyProbe()).find(({ node }) => node.name === leader)?.healthMs ?? 0;
     const toAuditing = (read: AuditedRead): Auditing => {
       const answer = classifyAuditedRead(read);
       if (answer === "slow") ruleOutSlowNode(leader, read.ms, healthMs);
       return { leader, answer };
     };
-    if (ended.failure?.reason !== "timeout") return toAuditing(ended);
+    if (result.failure?.reason !== "timeout") return toAuditing(result);
     const reading = slowly("audited read", async (call) => await readAudited(cluster.node(leader), clock, call));
     if (reading !== undefined && "value" in reading) return toAuditing(reading.value);
     // A terminal command exits before its slow read ends, so it uses the result of the server's.
@@ -78,11 +78,11 @@ export function auditSign(error: unknown): "refused" | "never" | undefined {
 
 export async function readAudited(node: VaultNode, clock: Clock, call: CallOptions): Promise<AuditedRead> {
   const begunAt = clock.now();
-  const ended = await node.read(tokenLookupSelf, call).then(
+  const result = await node.read(tokenLookupSelf, call).then(
     () => ({}),
     (error: unknown) => ({ failure: toFailure(error), sign: auditSign(error) }),
   );
-  return { ...ended, ms: clock.now() - begunAt };
+  return { ...result, ms: clock.now() - begunAt };
 }
 
 function classifyAuditedRead({ failure, sign, ms }: AuditedRead): Auditing["answer"] {

@@ -58,12 +58,12 @@ export const dependencies = defineFact<Dependencies>({
   read: async (reads, before) => {
     const node = await reads.active();
     const call = callBudget(reads, SHARE);
-    const endsAt = reads.clock.now() + call.timeoutMs;
+    const deadlineAt = reads.clock.now() + call.timeoutMs;
     // In parallel, so that metrics which hang do not delay the reads. A change is acted on at the next poll.
     const signalling = signalOf(reads, node.name, before?.value.signal);
     const last = before?.value ?? (await listFirst(reads, node, call, signalling));
     const known = { ...last, all: withTokens(reads, last.all) };
-    return { ...(await takeTurns(reads, known, { node, call }, endsAt)), signal: await signalling };
+    return { ...(await takeTurns(reads, known, { node, call }, deadlineAt)), signal: await signalling };
   },
   isOptional: () => true,
 });
@@ -117,17 +117,17 @@ async function takeTurns(
   reads: FactReads,
   known: Dependencies,
   context: ReadContext,
-  endsAt: Timestamp,
+  deadlineAt: Timestamp,
 ): Promise<Dependencies> {
   const { clock, observation, isFresh = false } = reads;
   const hasChanged = known.signal !== known.listed.signal;
   const listing = { lastAt: known.listed.at, everyMs: hasChanged ? 1 : EVERY_MS.usual, isUrgent: hasChanged };
   const turns = [listing, ...known.all.map((of) => ({ ...turnOf(reads, of), of }))];
-  const lastStart = endsAt - (context.call.timeoutMs ?? 0) / 2;
+  const lastStart = deadlineAt - (context.call.timeoutMs ?? 0) / 2;
   let now = known;
   for (const turn of dueTurns<Turn & { readonly of?: Dependency }>(turns, known.rota, observation.at, isFresh)) {
     if (clock.now() > lastStart) break;
-    const { node, requests } = metered(context.node, () => endsAt - clock.now());
+    const { node, requests } = metered(context.node, () => deadlineAt - clock.now());
     const read = turn.of && (await readOne(reads, turn.of, { ...context, node }));
     if (read === undefined) now = await listAgain(reads, now, { ...context, node });
     else now = { ...now, all: now.all.map((each) => (each === turn.of ? read : each)) };

@@ -84,8 +84,8 @@ async function refresh(reads: FactReads, before: readonly Namespace[]): Promise<
   const known = new Map(before.map((each) => [each.path, each]));
   const turn = nextToList(before, observation.at);
   const due = [...new Set([...turn, ...dueOf(before)])];
-  const endsAt = clock.now() + callBudget(reads, SHARE).timeoutMs;
-  for (let requests = 0; requests < MAX_PER_POLL.new && clock.now() <= endsAt; requests++) {
+  const deadlineAt = clock.now() + callBudget(reads, SHARE).timeoutMs;
+  for (let requests = 0; requests < MAX_PER_POLL.new && clock.now() <= deadlineAt; requests++) {
     const path = due.shift();
     if (path === undefined) break;
     const last = known.get(path);

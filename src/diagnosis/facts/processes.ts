@@ -14,7 +14,7 @@ export type Process = {
   readonly maxFiles: number | undefined;
 };
 
-/** A process that ended while it led, or just after, and its memory when it was last seen. */
+/** A process that exited while it led, or just after, and its memory when it was last seen. */
 type Restart = Pick<Process, "residentBytes"> & { readonly node: string; readonly at: Timestamp };
 
 export type Processes = {
@@ -72,7 +72,7 @@ export function followProcesses({ leader, samples, version, at, skewMs }: Readin
     Object.entries(before?.byNode ?? {}).filter(([, { seenAt }]) => at - seenAt < NODE_RETENTION_MS),
   );
   const last = known.get(leader);
-  const restart = last !== undefined && endedAsLeader(last, now, skewMs) && last;
+  const restart = last !== undefined && exitedAsLeader(last, now, skewMs) && last;
   const restarts = [
     ...(before?.restarts ?? []),
     ...(restart === false ? [] : [{ node: leader, at: now.startedAt - skewMs, residentBytes: restart.residentBytes }]),
@@ -87,7 +87,7 @@ export function followProcesses({ leader, samples, version, at, skewMs }: Readin
 }
 
 /** Another version is an upgrade. */
-function endedAsLeader(last: Process, now: Process, skewMs: number): boolean {
+function exitedAsLeader(last: Process, now: Process, skewMs: number): boolean {
   const isNew = now.startedAt - last.startedAt > SAME_START_MS;
   return isNew && now.version === last.version && Math.abs(now.startedAt - skewMs - last.seenAt) < SOON_MS;
 }

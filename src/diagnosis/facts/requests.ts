@@ -109,10 +109,10 @@ type Revocations = {
 export const MANY_TOKENS = 1000;
 
 /**
- * `ENDED` counts every revoked token. `ALONE` counts those that ended on their own account: by expiry or a call
- * together with their children, or by a call without them. The difference is the children.
+ * `REVOKED_TOTAL` counts every revoked token. `REVOKED_DIRECTLY` counts those that were the target themselves: by
+ * expiry or a call together with their children, or by a call without them. The difference is the children.
  */
-const ENDED = "expire_revoke_by_token_count";
+const REVOKED_TOTAL = "expire_revoke_by_token_count";
 const ALONE = ["token_revoke_tree_count", "token_revoke_count"];
 const LEASES = "expire_num_leases";
 
@@ -122,7 +122,7 @@ const REVOCATION_GAP_MS = 600_000;
 /** How many tokens are revoked along with their parent, by the leader's own counters. */
 export const revocations = defineFact<Revocations>({
   policy: [{ path: "sys/metrics", capabilities: ["read"] }],
-  native: [ENDED, ...ALONE, LEASES],
+  native: [REVOKED_TOTAL, ...ALONE, LEASES],
   comparesCounters: true,
   read: async ({ active, native, observation }, before) => {
     const [{ name: leader }, samples] = await Promise.all([active(), native()]);
@@ -145,7 +145,7 @@ function comparable<T extends { readonly leader: string }>(
 
 export function countRevocations(samples: readonly NativeSample[]): Pick<Revocations, "children" | "leases"> {
   const leases = samples.find(({ name }) => name === LEASES)?.value;
-  return { children: sumOf(samples, [ENDED]) - sumOf(samples, ALONE), leases };
+  return { children: sumOf(samples, [REVOKED_TOTAL]) - sumOf(samples, ALONE), leases };
 }
 
 /** Vault omits a counter that was never incremented. */

@@ -35,16 +35,16 @@ export const SLOWEST_WRITE_MS = 5000;
 const MIN_POLL_GAP_MS = 1500;
 
 const BEGUN = "raft_apply";
-const ENDED = "raft_commitTime_count";
+const COMMITTED_METRIC = "raft_commitTime_count";
 /** Its quantiles only have samples if a write ended within the last 10 s. */
-const ENDED_JUST_NOW = "raft_commitTime";
+const RECENT_COMMITS_METRIC = "raft_commitTime";
 /** Vault updates it every 10 s. */
 const UNDER_WAY = "core_in_flight_requests";
 
 /** Whether the leader's writes finish, by raft's counters. Null with other storage. */
 export const writes = defineFact<Writes | null>({
   policy: [{ path: "sys/metrics", capabilities: ["read"] }],
-  native: [BEGUN, ENDED, ENDED_JUST_NOW, UNDER_WAY],
+  native: [BEGUN, COMMITTED_METRIC, RECENT_COMMITS_METRIC, UNDER_WAY],
   comparesCounters: true,
   read: async (reads, last) => {
     if ((storageOf(reads.observation.nodes) ?? "raft") !== "raft") return null;
@@ -73,7 +73,7 @@ async function countWrites(
   before: Dated<Writes> | undefined,
 ): Promise<Writes> {
   const samples = await native();
-  const [begun, ended, endedJustNow, underWay] = [BEGUN, ENDED, ENDED_JUST_NOW, UNDER_WAY].map(
+  const [begun, ended, recentCommits, underWay] = [BEGUN, COMMITTED_METRIC, RECENT_COMMITS_METRIC, UNDER_WAY].map(
     (name) => samples.find((sample) => sample.name === name)?.value,
   );
   if (begun === undefined || ended === undefined) {
@@ -82,7 +82,7 @@ async function countWrites(
   }
   const ledSince = viewOf(observation.nodes, leader)?.status?.leader?.activeTime;
   const updated = followWrites({ leader, begun, ended, underWay, ledSince }, before, clock.now());
-  const isFirst = !isCountedOn(updated, before?.value) && endedJustNow === undefined && underWay !== 0;
+  const isFirst = !isCountedOn(updated, before?.value) && recentCommits === undefined && underWay !== 0;
   return isFirst ? { ...updated, isFirst } : updated;
 }
 

@@ -15,8 +15,8 @@ export const clientCertificateRefused = defineProblem({
   find: ({ nodes }) =>
     nodes
       .filter(({ contact, certificate, refusals }) => {
-        const isEnded = refusals.length > 0 && refusals.every(({ obstacle }) => obstacle === "connection-ended");
-        return contact === "refuses-us" && certificate?.trusted === true && isEnded;
+        const isClosed = refusals.length > 0 && refusals.every(({ obstacle }) => obstacle === "connection-ended");
+        return contact === "refuses-us" && certificate?.trusted === true && isClosed;
       })
       .map(({ name }) => ({ node: name })),
 });

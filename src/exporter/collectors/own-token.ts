@@ -35,12 +35,12 @@ export const ownToken: Collector = {
   async collect(context) {
     const active = await context.active();
     const token = await active.read(tokenLookupSelf, callBudget(context, SHARE));
-    const ends = token.expiresAtSeconds !== undefined;
+    const hasExpiry = token.expiresAtSeconds !== undefined;
     return [
       withValue(expires, token.expiresAtSeconds),
-      withValue(ttl, ends ? token.ttlSeconds : undefined),
-      withValue(creationTtl, ends ? token.creationTtlSeconds : undefined),
-      withValue(canExpire, Number(ends)),
+      withValue(ttl, hasExpiry ? token.ttlSeconds : undefined),
+      withValue(creationTtl, hasExpiry ? token.creationTtlSeconds : undefined),
+      withValue(canExpire, Number(hasExpiry)),
       withValue(renewable, Number(token.renewable)),
       withValue(orphan, Number(token.orphan)),
     ];

@@ -109,11 +109,11 @@ async function readQuotas(
   names: readonly string[],
   context: CollectContext,
 ): Promise<readonly Named[]> {
-  const endsAt = context.clock.now() + context.timeoutMs * SHARE;
+  const deadlineAt = context.clock.now() + context.timeoutMs * SHARE;
   const readInterval = { intervals: Math.max(INTERVALS.least, INTERVALS.perQuota * names.length) };
   const read: Named[] = [];
   for (const name of names) {
-    if (context.clock.now() >= endsAt) break;
+    if (context.clock.now() >= deadlineAt) break;
     const quota = await orNoted(
       context,
       active.read({ ...rateLimitQuota(name), interval: readInterval }, callBudget(context, SHARE)),

@@ -47,17 +47,17 @@ export function renderSparkline(chart: FittedChart): Html {
 /** The lowest and the highest value: `4 ms to 420 ms`. */
 export function writeRange(chart: FittedChart): string {
   const values = valuesOf(chart);
-  const ends = [Math.min(...values), Math.max(...values)];
-  return [...new Set(ends.map((value) => writeScaled(value, { ...chart.scale, divisor: 1 })))].join(" to ");
+  const bounds = [Math.min(...values), Math.max(...values)];
+  return [...new Set(bounds.map((value) => writeScaled(value, { ...chart.scale, divisor: 1 })))].join(" to ");
 }
 
 /** The text alternative for screen readers. */
 function summaryOf(chart: FittedChart): string {
   const { title, lines, scale } = chart;
-  const ends = lines.map(
+  const lineSummaries = lines.map(
     ({ name, first, last }) => `${name} from ${writeScaled(first, scale)} to ${writeScaled(last, scale)}`,
   );
-  return [`${title}, range ${writeRange(chart)}`, ...ends].join("; ");
+  return [`${title}, range ${writeRange(chart)}`, ...lineSummaries].join("; ");
 }
 
 function headline({ title }: FittedChart, { width, margin, titleHeight }: Layout): Html | undefined {

@@ -25,8 +25,8 @@ const PendingSignIn = z.object({ state: z.string(), nonce: z.string(), verifier:
 export type PendingSignIn = z.infer<typeof PendingSignIn>;
 
 /**
- * Sessions are signed tokens, so every replica accepts them, and a restart or an outage of the provider ends none. What
- * reads a token throws `FailureError` with the reason `denied` if it is not valid.
+ * Sessions are signed tokens, so every replica accepts them, and a restart or an outage of the provider invalidates
+ * none. Every method that reads a token throws `FailureError` with the reason `denied` if it is not valid.
  */
 export type Sessions = {
   readonly begin: (identity: Identity) => Session;
@@ -37,7 +37,7 @@ export type Sessions = {
   readonly readPending: (token: Secret) => Promise<PendingSignIn>;
   /** Makes the code that a person carries from the browser to the terminal whose PKCE challenge this is. */
   readonly offerCode: (session: Session, challenge: string) => Promise<string>;
-  /** A code works once, and only with the verifier of its challenge. The session ends no later than the browser's. */
+  /** A code works once, and only with the verifier of its challenge. The session expires no later than the browser's. */
   readonly redeemCode: (code: string, verifier: string) => Promise<Session>;
 };
 
@@ -50,7 +50,7 @@ export type SessionMemory = {
 };
 
 type SessionsOptions = {
-  /** Read at each use, so that a new key ends all sessions at once. */
+  /** Read at each use, so that a new key invalidates all sessions at once. */
   readonly readKey: () => Promise<Secret>;
   readonly lengthMs: number;
   readonly memory: SessionMemory;
@@ -60,11 +60,11 @@ type SessionsOptions = {
 export const PENDING_MS = 10 * 60_000;
 const CODE_MS = 5 * 60_000;
 
-const ALL_ENDED_AT = "sessions:ended-at";
+const ALL_REVOKED_AT = "sessions:ended-at";
 
 /** For a restored store, which has forgotten the sign-outs since its backup. */
 export async function endAllSessions(memory: Pick<SessionMemory, "put">, at: Timestamp): Promise<void> {
-  await memory.put(ALL_ENDED_AT, String(at));
+  await memory.put(ALL_REVOKED_AT, String(at));
 }
 
 export function createSessions(options: SessionsOptions): Sessions {
@@ -75,7 +75,7 @@ export function createSessions(options: SessionsOptions): Sessions {
     const { id, parent = id, beganAt = 0 } = session;
     for (const each of new Set([id, parent]))
       if ((await memory.get(`signed-out:${each}`)) !== undefined) throw denied("it was signed out");
-    if (beganAt < Number((await memory.get(ALL_ENDED_AT)) ?? 0)) throw denied("the store was restored since");
+    if (beganAt < Number((await memory.get(ALL_REVOKED_AT)) ?? 0)) throw denied("the store was restored since");
     return session;
   };
   return {

@@ -21,7 +21,7 @@ export function stagedCertificate(node: string, kind: CertificateKind, since: Ti
   };
 }
 
-/** The code with which Node ends a handshake over such a certificate. */
+/** The error code with which Node fails a handshake over such a certificate. */
 export const HANDSHAKE_ERRORS: Partial<Record<CertificateKind, string>> = {
   ended: "CERT_HAS_EXPIRED",
   "not-begun": "CERT_NOT_YET_VALID",

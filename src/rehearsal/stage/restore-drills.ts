@@ -8,7 +8,7 @@ const DRILL_MS = 12_000;
 
 type Around = {
   readonly stage: Stage;
-  /** Ends this life of the program, and never settles. */
+  /** Kills this instance, and never settles. */
   readonly die: () => Promise<never>;
 };
 

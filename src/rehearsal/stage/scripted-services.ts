@@ -13,7 +13,7 @@ import type { Stage } from "./stage.ts";
 type Around = {
   readonly stage: Stage;
   readonly pause: NonNullable<ActionServices["pause"]>;
-  /** Ends this life of the program, and never settles. */
+  /** Kills this instance, and never settles. */
   readonly die: () => Promise<never>;
 };
 

@@ -40,7 +40,7 @@ export function advance(run: OpenRun, at: Timestamp, program: Program): readonly
 function goOnce(run: OpenRun, at: Timestamp, program: Program): readonly RunEvent[] {
   const stop = staleStop(run);
   if (stop !== undefined) return begin(run, stop, at, program);
-  const block = endedBlock(run);
+  const block = completedBlock(run);
   if (block !== undefined)
     return [requestGoal(run, { since: at }, program, block.id) ?? endOfBlock(run, block, at, program)];
   const next = run.steps.find((step) => step.status === "pending" && isDue(run, step));
@@ -143,7 +143,7 @@ function isDue({ cancelling }: OpenRun, { id }: StepRecord): boolean {
 }
 
 /** The innermost block that runs and has nothing left to do. */
-function endedBlock({ steps, blocks }: OpenRun): StepRecord | undefined {
+function completedBlock({ steps, blocks }: OpenRun): StepRecord | undefined {
   return steps.findLast(
     ({ id, status }) =>
       status === "running" &&
@@ -220,13 +220,13 @@ function say(run: OpenRun, { path, step, compiled, scope, at, program }: Beginni
   const result = compiled.causes === undefined ? {} : { causes: [...compiled.causes(scope)] };
   const said = { type: "StepSucceeded", at, step: path, result, text, annotations, by: undefined } as const;
   if (finish === undefined || run.cancelling !== undefined) return [said];
-  const ended = {
+  const endEvent = {
     ...said,
     text: ENDS_HERE,
     annotations: undefined,
     ...(finish === "stopped" && { unexpected: true as const }),
   };
-  return finishEarly(run, { finish, ended, message: text, fullText: text, annotations }, program);
+  return finishEarly(run, { finish, ended: endEvent, message: text, fullText: text, annotations }, program);
 }
 
 function beginCheck({ check }: Pick<CheckStep, "check">, { path, compiled, scope, at }: Beginning): RunEvent {

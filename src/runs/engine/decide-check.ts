@@ -125,12 +125,12 @@ function unexpected(
   const { text: message, annotations } = otherwise;
   const showsBoth = typeof declared.shows === "object";
   const fullText = showsBoth ? `${text} ${message}` : message;
-  const ended = { type: "StepSucceeded", ...rest, by: undefined, unexpected: true } as const;
+  const endEvent = { type: "StepSucceeded", ...rest, by: undefined, unexpected: true } as const;
   const { finish } = declared.otherwise;
   const events =
     finish === undefined || run.cancelling !== undefined
-      ? [{ ...ended, text: fullText, annotations: showsBoth ? mergeAnnotations(shown, annotations) : annotations }]
-      : finishEarly(run, { finish, ended, message, fullText, annotations }, program);
+      ? [{ ...endEvent, text: fullText, annotations: showsBoth ? mergeAnnotations(shown, annotations) : annotations }]
+      : finishEarly(run, { finish, ended: endEvent, message, fullText, annotations }, program);
   return followedBy(run, events, (state) => advance(state, at, program));
 }
 

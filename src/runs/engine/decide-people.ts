@@ -169,7 +169,7 @@ function retryUnknown(command: Command<"retry">, run: OpenRun, { call, program }
   return happened({ type: "Said", at, text, by: personOf(by) }, requestCall(run, { path: step, call, at, program }));
 }
 
-type Ended = {
+type StepCompletion = {
   readonly command: Command<"confirm-manual" | "answer" | "mark-done">;
   readonly result: Values;
   readonly text: string;
@@ -177,7 +177,7 @@ type Ended = {
 
 function endStep(
   run: OpenRun,
-  { command: { step, at, by }, result, text }: Ended,
+  { command: { step, at, by }, result, text }: StepCompletion,
   program: Program,
 ): readonly RunEvent[] {
   const succeeded: RunEvent = { type: "StepSucceeded", at, step, result, text, by: personOf(by) };

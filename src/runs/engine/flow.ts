@@ -87,7 +87,7 @@ export function flowOf(book: RunbookWithIncludes, summaries: Summaries, inputs: 
   return {
     summary: summaryOf(all, wantsLock(book, summaries)),
     steps,
-    ends: endsOf(
+    ends: describeOutcomes(
       all,
       [runbook, ...Object.values(book.included)].some(({ goal }) => goal !== undefined),
     ),
@@ -141,7 +141,7 @@ function summaryOf(all: readonly FlowStep[], locks: boolean): readonly string[] 
   ];
 }
 
-function endsOf(all: readonly FlowStep[], hasGoal: boolean): readonly string[] {
+function describeOutcomes(all: readonly FlowStep[], hasGoal: boolean): readonly string[] {
   const [resolved = [], stopped = []] = ["resolved", "stopped"].map((outcome) =>
     all.filter(({ end }) => end?.outcome === outcome),
   );

@@ -303,11 +303,11 @@ async function readDrills({ runs }: RunSource, drills: readonly DrillRule[]): Pr
   const samples = await Promise.all(
     drills.map(async ({ runbook, drillEveryMs }): Promise<readonly Sample[]> => {
       const past = await runs.list({ open: false, runbook, limit: MAX_PAST_RUNS });
-      const ends = past.flatMap(({ summary: { drill, state, finishedAt } }) =>
+      const finishTimes = past.flatMap(({ summary: { drill, state, finishedAt } }) =>
         drill && state === "resolved" && finishedAt !== undefined ? [finishedAt] : [],
       );
-      if (ends.length === 0 && drillEveryMs === undefined) return [];
-      return [{ labels: { runbook }, value: Math.max(0, ...ends) / 1000 }];
+      if (finishTimes.length === 0 && drillEveryMs === undefined) return [];
+      return [{ labels: { runbook }, value: Math.max(0, ...finishTimes) / 1000 }];
     }),
   );
   return samples.flat();

@@ -62,7 +62,7 @@ type RunningEffect = {
 };
 
 /** `abort` means that the result is no longer wanted, and `cutShort` that it is wanted now. */
-type Ends = { readonly abort: AbortController; readonly cutShort: AbortController };
+type EffectControllers = { readonly abort: AbortController; readonly cutShort: AbortController };
 
 export function createDriver(deps: DriverDeps): Driver {
   const state = new DriverState(deps);
@@ -204,26 +204,29 @@ class DriverState {
     for (const effect of wanted) {
       if (this.#stopping || running.has(effect.key)) continue;
       const cluster = this.#clusterOf(run);
-      const ends = { abort: new AbortController(), cutShort: new AbortController() };
-      const done = this.#execute({ run, cluster }, effect, ends).catch((error: unknown) => this.#failed(run.id, error));
+      const controllers = { abort: new AbortController(), cutShort: new AbortController() };
+      const done = this.#execute({ run, cluster }, effect, controllers).catch((error: unknown) =>
+        this.#failed(run.id, error),
+      );
       const isCall = effect.type === "perform";
       const interrupt = (): void => {
-        if (isCall && this.#deps.actions.get(effect.plan.call.name)?.isInterruptible === true) ends.cutShort.abort();
+        if (isCall && this.#deps.actions.get(effect.plan.call.name)?.isInterruptible === true)
+          controllers.cutShort.abort();
       };
-      running.set(effect.key, { abort: ends.abort, isCall, interrupt, done });
+      running.set(effect.key, { abort: controllers.abort, isCall, interrupt, done });
     }
   }
 
   /** Executes an effect and records its result. A read that is still wanted is repeated after a pause. */
-  async #execute({ run, cluster }: RunOnCluster, effect: Effect, ends: Ends): Promise<void> {
-    const command = await this.#answer({ run, cluster }, effect, ends);
+  async #execute({ run, cluster }: RunOnCluster, effect: Effect, controllers: EffectControllers): Promise<void> {
+    const command = await this.#answer({ run, cluster }, effect, controllers);
     if (command === undefined) return;
     await this.#record(run.id, command);
     this.wake(run.id);
     if (effect.type === "perform") return await this.#endCall(run.id, effect);
     try {
       if (await this.#isStillWanted(run.id, effect)) {
-        await wait(pauseAfter(effect, this.#deps.actions), this.#deps.timers, ends.abort.signal);
+        await wait(pauseAfter(effect, this.#deps.actions), this.#deps.timers, controllers.abort.signal);
       }
     } finally {
       // Even if the store could not be read: an effect that stays in the list is never started again.
@@ -249,7 +252,7 @@ class DriverState {
   async #answer(
     { run, cluster }: RunOnCluster,
     effect: Effect,
-    { abort, cutShort }: Ends,
+    { abort, cutShort }: EffectControllers,
   ): Promise<RunCommand | undefined> {
     const { checks, actions, clock, timers, services } = this.#deps;
     // A timeout is a result and is recorded.

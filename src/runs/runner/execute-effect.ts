@@ -124,7 +124,7 @@ type Performed = Pick<
   "outcome" | "answered" | "printed" | "showsFailure" | "credential" | "isRevoked"
 >;
 
-/** The credential is obtained for this one call, after its approval, and ended right after it. */
+/** The credential is obtained for this one call, after its approval, and released right after it. */
 async function perform(effect: Extract<Effect, { type: "perform" }>, deps: EffectDeps): Promise<Performed> {
   const { context, run, mayLeave } = deps;
   const { call } = effect.plan;
@@ -144,9 +144,10 @@ async function perform(effect: Extract<Effect, { type: "perform" }>, deps: Effec
   const cluster = guardCluster(session.value.cluster, mayLeave);
   const result = await performAction(action, { ...context, cluster, approved: effect.plan.preconditions }, call);
   // A failure to revoke the token must not lose the call's result.
-  const ended = await outcomeOf(async () => await session.value.end());
-  if (!ended.ok) return { ...result, credential: `the token of this call was not revoked: ${ended.failure.message}` };
-  const { revoked, text } = ended.value;
+  const revocation = await outcomeOf(async () => await session.value.end());
+  if (!revocation.ok)
+    return { ...result, credential: `the token of this call was not revoked: ${revocation.failure.message}` };
+  const { revoked, text } = revocation.value;
   return {
     ...result,
     credential: revoked === "not-needed" ? undefined : text,

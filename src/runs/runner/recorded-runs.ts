@@ -56,7 +56,7 @@ async function readRun(store: Runs, { id, summary }: ListedRun): Promise<Recorde
 }
 
 const FAILED: ReadonlySet<RunEvent["type"]> = new Set(["StepFailed", "StepStuck"]);
-const ENDED: ReadonlySet<RunEvent["type"]> = new Set([
+const END_EVENTS: ReadonlySet<RunEvent["type"]> = new Set([
   ...FAILED,
   "StepSucceeded",
   "OutcomeUnknown",
@@ -69,10 +69,10 @@ function callOf(
   { plan: { call }, attempt, at }: Extract<RunEvent, { type: "StepAttempted" }>,
   later: readonly RunEvent[],
 ): readonly RecordedCall[] {
-  const next = later.find(({ type }) => type === "ProbeBegun" || ENDED.has(type));
+  const next = later.find(({ type }) => type === "ProbeBegun" || END_EVENTS.has(type));
   if (next !== undefined && FAILED.has(next.type)) return [];
   const deadline = next?.type === "ProbeBegun" ? next.deadline : attempt.deadline;
   const { node } = call.with;
-  const until = later.find(({ type }) => ENDED.has(type))?.at ?? deadline;
+  const until = later.find(({ type }) => END_EVENTS.has(type))?.at ?? deadline;
   return [{ action: call.name, node: typeof node === "string" ? node : undefined, at, until }];
 }

@@ -66,7 +66,7 @@ export function createNotifier(): Notifier {
 }
 
 /** A finished run must not take a lock, because nothing would ever release it. */
-export function lockOfEndedRun(cluster: string, runId: string): FailureError {
+export function finishedRunLockError(cluster: string, runId: string): FailureError {
   return new FailureError({
     reason: "refused",
     retryable: false,

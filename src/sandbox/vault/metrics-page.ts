@@ -56,10 +56,10 @@ function activeOnly(state: ClusterState, now: Timestamp): string[][] {
 /** No write is pending: as many have been committed as applied. */
 function writes({ appliedIndex }: NodeState, busy: readonly Summary[]): string[][] {
   const name = "vault_raft_commitTime";
-  const ended = busy.find((each) => each.name === name);
+  const completed = busy.find((each) => each.name === name);
   return [
-    counter("vault_raft_apply", ended?.count ?? appliedIndex),
-    ...(ended === undefined ? [summary({ name, count: appliedIndex, sum: 5 * appliedIndex })] : []),
+    counter("vault_raft_apply", completed?.count ?? appliedIndex),
+    ...(completed === undefined ? [summary({ name, count: appliedIndex, sum: 5 * appliedIndex })] : []),
   ];
 }
 

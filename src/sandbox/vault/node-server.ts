@@ -26,7 +26,7 @@ type NodeServerOptions = {
 export type NodeServer = {
   readonly port: () => number;
   readonly listen: () => Promise<void>;
-  /** Ends every connection; the port then refuses new ones. */
+  /** Closes every connection; the port then refuses new ones. */
   readonly close: () => Promise<void>;
 };
 

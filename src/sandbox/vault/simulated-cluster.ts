@@ -55,14 +55,14 @@ type Controls = {
   readonly unsealShare: (name: string, share: string) => void;
   /** Gives as many correct shares as needed. Does nothing to an unsealed node. */
   readonly unseal: (name: string) => void;
-  /** Ends the process: connections are refused. */
+  /** Stops the process: connections are refused. */
   readonly stop: (name: string) => Promise<void>;
   /** Starts it again: sealed, unless a KMS unseals it. */
   readonly start: (name: string) => Promise<void>;
   /** Like SIGSTOP: connections are accepted, but get no response. */
   readonly freeze: (name: string) => void;
   readonly thaw: (name: string) => void;
-  /** Cuts a node off from the others, or ends that. Its API stays reachable. */
+  /** Cuts a node off from the others, or reconnects it. Its API stays reachable. */
   readonly sever: (name: string, isSevered: boolean) => void;
   /** Empties a stopped node's data directory: it comes back uninitialized. */
   readonly removeData: (name: string) => void;
@@ -79,7 +79,7 @@ type Controls = {
   readonly setLatency: (milliseconds: number) => void;
   readonly setStorage: (available: boolean) => void;
   readonly setKms: (available: boolean) => void;
-  /** Makes the metrics show slow requests, or ends that. Requests really hang only in rehearsals. */
+  /** Makes the metrics show slow requests, or resets them. Requests really hang only in runbook tests. */
   readonly setSlowness: (slowness: Slowness) => void;
   /** Mounts `pki/`, or changes its dates. */
   readonly setPki: (pki: NonNullable<ClusterState["system"]["pki"]>) => void;

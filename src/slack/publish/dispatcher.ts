@@ -15,7 +15,7 @@ import { LaterError, LostLockError, refusalOf } from "./sender.ts";
 import { createAvailability, createBackoff, createSleeper, type Availability, type Backoff } from "./waiting.ts";
 
 export type Dispatcher = {
-  /** Runs until the signal aborts and the calls in flight have ended. Never rejects. */
+  /** Runs until the signal aborts and the calls in flight have finished. Never rejects. */
   readonly run: () => Promise<void>;
   /** Makes the loop read the outbox at once. */
   readonly notify: () => void;

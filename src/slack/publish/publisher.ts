@@ -86,8 +86,8 @@ export function createPublisher(options: PublisherOptions): Publisher {
   let served: Promise<void> = Promise.resolve();
   return {
     start: () => {
-      const ends = [runs.subscribe(role.notify), outbox.watch(role.notify)];
-      stopping.signal.addEventListener("abort", () => ends.forEach((end) => end()), { once: true });
+      const unsubscribers = [runs.subscribe(role.notify), outbox.watch(role.notify)];
+      stopping.signal.addEventListener("abort", () => unsubscribers.forEach((end) => end()), { once: true });
       const onOther = (): void => void (idle.some() && releaseWhenDone(options, idle));
       served = serveTerms({ ...options, serve: role.serve, onOther, signal: stopping.signal });
     },
@@ -154,9 +154,9 @@ function createSenderRole(options: PublisherOptions, onIdle: () => void): Sender
   const probe = options.outgoing.whoAmI;
   let dispatcher: Dispatcher | undefined;
   return {
-    serve: async ({ signal: termEnds, isOurs }) => {
+    serve: async ({ signal: termSignal, isOurs }) => {
       const { lanes, facts, setBack } = session;
-      const signal = AbortSignal.any([termEnds, setBack.signal]);
+      const signal = AbortSignal.any([termSignal, setBack.signal]);
       const rendering = { ...options, permalink, facts };
       const recent = createRecent(options.clock);
       const ledger = createLedger(options.messages, recent, options.clock);

@@ -41,14 +41,14 @@ export async function serveTerms(options: SenderLockOptions): Promise<void> {
     }
     const isOurs = (): boolean => !heldLock.lost.aborted && options.clock.now() < watched.until();
     const term: Term = { signal: AbortSignal.any([heldLock.lost, signal]), isOurs };
-    const isClean = await endsCleanly(options, serve(term));
+    const isClean = await finishesCleanly(options, serve(term));
     await release(options, heldLock);
     // Pause, so that a term that fails immediately does not cause a busy loop.
     if (!isClean) await wait(RETRY_MS, timers, signal);
   }
 }
 
-async function endsCleanly({ logger }: SenderLockOptions, term: Promise<void>): Promise<boolean> {
+async function finishesCleanly({ logger }: SenderLockOptions, term: Promise<void>): Promise<boolean> {
   try {
     await term;
     return true;

@@ -24,8 +24,8 @@ const ROOM = { gate: 200, other: 2500 };
 const MOST = { remarks: 20, charts: 3 };
 
 /**
- * A remark goes with the next request that is open or was posted. A request that ended before Slack got it carries
- * nothing, so no remark is lost with it.
+ * A remark is attached to the next request that is open or was posted. A request that closed before it reached Slack
+ * gets none, so no remark is lost with it.
  */
 export function carryRemarks(run: AnyRun, isPosted: (key: string) => boolean): Carried {
   const before = new Map<string, readonly StepRecord[]>();

@@ -108,11 +108,11 @@ function nextSilences(known: GroupSilences, { listed, alerts, now, accepts }: Re
     .filter(({ hides }) => hides.length > 0)
     .toSorted((left, right) => right.endsAt - left.endsAt || left.id.localeCompare(right.id));
   const over = known.active.filter(({ id }) => !active.some((silence) => silence.id === id));
-  const ends = over.flatMap(({ id, endsAt, hides }) => {
+  const expiries = over.flatMap(({ id, endsAt, hides }) => {
     const at = Math.min(now, listed?.find((each) => each.id === id)?.endsAt ?? endsAt);
     return hides.map((fingerprint) => [fingerprint, at] as const);
   });
-  const ended = ends.length === 0 ? known.ended : { ...known.ended, ...Object.fromEntries(ends) };
+  const ended = expiries.length === 0 ? known.ended : { ...known.ended, ...Object.fromEntries(expiries) };
   return { active, ended, isUnconfirmed: listed === undefined && active.length > 0 ? true : undefined };
 }
 
@@ -140,7 +140,7 @@ function namesOurs({ silencer, clusters }: SilencingBot, silence: Silence, group
   return groups.some(({ alerts }) => alerts.some(({ labels }) => fits(accepts, silence, labels)));
 }
 
-/** Leaves out the silences of other teams that share the Alertmanager, and those that have ended. */
+/** Leaves out the silences of other teams that share the Alertmanager, and those that have expired. */
 export async function ourSilences(bot: SilencingBot, listed: readonly Silence[]): Promise<readonly Silence[]> {
   const groups = await bot.alerts.list();
   const namesOurRule = ({ matchers }: Silence): boolean =>

@@ -19,7 +19,7 @@ import type { TransportState } from "./transport.ts";
 /** One Socket Mode connection. */
 export type Socket = {
   readonly receiver: SocketModeReceiver;
-  /** Returns at once. Connects, and reconnects whenever the connection ends, until `stop`. */
+  /** Returns at once. Connects, and reconnects whenever the connection closes, until `stop`. */
   readonly start: () => void;
   readonly state: () => TransportState;
   /** Why the last attempt to connect failed, if any did. */
@@ -51,7 +51,7 @@ const CONNECT_MS = 15_000;
 const IDLE_TIMEOUT_MS = 10 * 60_000;
 
 const LONGEST_PAUSE_MS = 30_000;
-/** A connection that ends sooner counts as short-lived: the app has too many, or something in between cuts them. */
+/** A connection that closes sooner counts as short-lived: the app has too many, or something in between cuts them. */
 const SHORT_LIFE_MS = 5000;
 /** After this many short-lived connections in a row, reconnecting backs off. */
 const SHORT_LIVES = 3;
@@ -70,7 +70,7 @@ type Status = {
 
 /**
  * We reconnect ourselves. Bolt's reconnecting leaves a gap of five seconds at every refresh, in which clicks are lost,
- * and ends the process when its last attempt fails.
+ * and exits the process when its last attempt fails.
  */
 export function createSocket(options: SocketOptions): Socket {
   const { logger, observer, clock, timers, connectMs = CONNECT_MS } = options;

@@ -9,7 +9,7 @@ type SocketsOptions = SocketOptions & { readonly connections: number };
 
 /** Slack's limit for one app, across all its replicas. */
 const MOST_CONNECTIONS = 10;
-/** Slack ends connections by age, so they start this far apart and are not all renewed at once. */
+/** Slack closes connections by age, so they start this far apart and are not all renewed at once. */
 const APART_MS = 5000;
 /**
  * On stop, wait this long for deliveries in flight. A closing connection cannot ack, and Slack never resends a click.

@@ -39,7 +39,7 @@ export type WatchEnd = "ended" | "expired";
 export function createKubernetesDiscovery(question: KubernetesQuestion, world: DiscoveryWorld): NodeDiscovery {
   const held = createHeldNodes(world);
   const roster = createPodRoster(question.addressing, question);
-  const ended = new AbortController();
+  const stopping = new AbortController();
   const noteOwners = createOwnerWarning(question, world);
   const first = Promise.withResolvers<void>();
   return {
@@ -54,12 +54,12 @@ export function createKubernetesDiscovery(question: KubernetesQuestion, world: D
         held,
         roster,
         noteOwners,
-        signal: ended.signal,
+        signal: stopping.signal,
         onPolled: first.resolve,
       });
       await first.promise;
     },
-    stop: () => ended.abort(),
+    stop: () => stopping.abort(),
   };
 }
 

@@ -26,7 +26,7 @@ export type Missing = {
   readonly advice: string;
   /** Its address is a name that still means this node, so it can be queried. Otherwise NO CONNECTION IS MADE. */
   readonly hasAddress: boolean;
-  /** Its pod exists, but has ended or has no address. */
+  /** Its pod exists, but has terminated or has no address. */
   readonly hasPod?: true;
 };
 
@@ -70,16 +70,17 @@ type Polled = {
 /** For sources that do not announce changes. Runs one search at a time. */
 export function createPolledDiscovery({ kind, refreshMs, poll }: Polled, world: DiscoveryWorld): NodeDiscovery {
   const held = createHeldNodes(world);
-  const ended = new AbortController();
+  const stopping = new AbortController();
   let cancel = (): void => {};
   const pollAgain = async (): Promise<void> => {
     try {
-      const found = await poll(ended.signal);
-      if (!ended.signal.aborted) held.found(found);
+      const found = await poll(stopping.signal);
+      if (!stopping.signal.aborted) held.found(found);
     } catch (error) {
-      if (!ended.signal.aborted) held.failed(toFailure(error));
+      if (!stopping.signal.aborted) held.failed(toFailure(error));
     }
-    if (!ended.signal.aborted) cancel = world.timers.after(spread(refreshMs(), world.chance), () => void pollAgain());
+    if (!stopping.signal.aborted)
+      cancel = world.timers.after(spread(refreshMs(), world.chance), () => void pollAgain());
   };
   return {
     kind,
@@ -87,7 +88,7 @@ export function createPolledDiscovery({ kind, refreshMs, poll }: Polled, world: 
     status: held.status,
     start: pollAgain,
     stop: () => {
-      ended.abort();
+      stopping.abort();
       cancel();
     },
   };

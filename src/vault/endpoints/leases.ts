@@ -45,7 +45,7 @@ export type Lease = Parsed<typeof Lease>;
 
 /**
  * `POST sys/leases/lookup` (`update`, in the `default` policy): one lease, without its secret. Renews nothing. A lease
- * that has ended or never existed is `not-found`.
+ * that has expired, was revoked or never existed is `not-found`.
  */
 export function leaseById(leaseId: string): Endpoint<Lease> {
   return { path: "sys/leases/lookup", token: "read", question: { lease_id: leaseId }, response: enveloped(Lease) };

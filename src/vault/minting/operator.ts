@@ -9,7 +9,7 @@ import type { Operator, OperatorCall, OperatorEnd, OperatorSession, VaultCluster
 import type { LoginDependencies, TokenConfig } from "../cluster-tokens.ts";
 import { chooseNode, loginPath, type ReadSecret } from "../login/token-api.ts";
 import { checkGrant, checkLoginTtl, logIn, mintToken, type Login } from "./mint.ts";
-import { endCredential, type Ended } from "./revoke.ts";
+import { endCredential, type RevocationResult } from "./revoke.ts";
 import { sessionCluster } from "./session-cluster.ts";
 
 type OperatorDependencies = Pick<MintingOptions, "cluster" | "transports" | "clusterId"> & {
@@ -193,8 +193,8 @@ class Minting {
   async #end(login: Secret, minted: Secret | undefined): Promise<OperatorEnd> {
     this.#over = true;
     const held = { login, minted, namespace: this.#namespace };
-    const ended = await endCredential(held, { choose: this.#choose, timers: this.#options.timers });
-    const { text, revoked } = endOf(ended, this.#diesAt);
+    const revocation = await endCredential(held, { choose: this.#choose, timers: this.#options.timers });
+    const { text, revoked } = endOf(revocation, this.#diesAt);
     if (revoked === "verified") this.#logger.info("revoked the token of a call", this.#facts());
     else this.#logger.warn("cannot prove that the token of a call is revoked", { ...this.#facts(), why: text });
     return { text, revoked };
@@ -234,15 +234,15 @@ class Minting {
   }
 }
 
-function endOf(ended: Ended, diesAt: Timestamp): OperatorEnd {
-  if ("verifiedBy" in ended)
+function endOf(revocation: RevocationResult, diesAt: Timestamp): OperatorEnd {
+  if ("verifiedBy" in revocation)
     return {
-      text: `the token of this call was revoked; ${ended.verifiedBy} does not know it any more`,
+      text: `the token of this call was revoked; ${revocation.verifiedBy} does not know it any more`,
       revoked: "verified",
     };
   const by = diesAt === Infinity ? "it never expires" : `it expires by ${timeOf(diesAt)}`;
   return {
-    text: `it could not be proved that the token of this call is revoked (${ended.why}); ${by}`,
+    text: `it could not be proved that the token of this call is revoked (${revocation.why}); ${by}`,
     revoked: "unverified",
   };
 }

@@ -19,7 +19,7 @@ type EndDependencies = {
 };
 
 /** The node that confirmed that both tokens are dead, or why that could not be confirmed. */
-export type Ended = { readonly verifiedBy: string } | { readonly why: string };
+export type RevocationResult = { readonly verifiedBy: string } | { readonly why: string };
 
 /** Stays below the 5 s that a step waits for the revocation; a call that is still running then is aborted. */
 const TOTAL_MS = 4800;
@@ -34,7 +34,10 @@ const RETRY_MS = 200;
  * Revokes the login (`POST auth/token/revoke-self`), and with it the minted token, then verifies that both are dead.
  * Retries for 5 s while there is no leader, but gives up at once if no node is unsealed. Never throws.
  */
-export async function endCredential(held: HeldCredential, { choose, timers }: EndDependencies): Promise<Ended> {
+export async function endCredential(
+  held: HeldCredential,
+  { choose, timers }: EndDependencies,
+): Promise<RevocationResult> {
   const over = new AbortController();
   const limits = { timeoutMs: CALL_MS, signal: over.signal };
   const cancel = timers.after(TOTAL_MS, () => over.abort());

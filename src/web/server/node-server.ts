@@ -60,7 +60,7 @@ function followFiles(server: TlsServer, access: WebAccess, logger: Logger): void
   };
   const nodeListeners = server.listeners("connection") as ((socket: Socket) => void)[];
   const accept = async (socket: Socket): Promise<void> => {
-    // Until Node has the socket, a client's reset would be an error without a listener, which ends the process.
+    // Until Node has the socket, a client's reset would be an error without a listener, which crashes the process.
     socket.on("error", () => socket.destroy());
     await apply().catch((error: unknown) =>
       logger.error("the new TLS settings cannot be used, the last good set stays", { why: toFailure(error).message }),

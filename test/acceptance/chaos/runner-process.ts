@@ -6,7 +6,7 @@ import { createInterface } from "node:readline";
 /** A process of the chaos suite that lives until it is killed. */
 export type RunnerProcess = {
   readonly pid: number;
-  /** Its holder, once it carries runs; undefined when it ended before (the database may be down). */
+  /** Its holder name, once it executes runs; undefined if it exited earlier (the database may be down). */
   readonly begun: Promise<string | undefined>;
   readonly ended: Promise<void>;
   readonly signal: (name: "SIGKILL" | "SIGSTOP" | "SIGCONT") => void;

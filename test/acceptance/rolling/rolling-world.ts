@@ -32,13 +32,13 @@ export type RollingWorld = AsyncDisposable & {
   /** What the replicas keep, read beside them. */
   readonly store: Store;
   readonly clusters: ReadonlyMap<string, SimulatedCluster>;
-  /** Ends a replica with SIGTERM, and starts another in its place; resolves when Slack has a connection of it. */
+  /** Stops a replica with SIGTERM and starts a replacement; resolves when that has connected to Slack. */
   readonly replace: (slot: 0 | 1) => Promise<void>;
   /** When each replica got SIGTERM, how many milliseconds it took to exit, and how many its successor took to start. */
   readonly took: readonly { readonly at: number; readonly end: number; readonly begin: number }[];
-  /** True from a replica's SIGTERM until its process has ended. */
+  /** True from a replica's SIGTERM until its process has exited. */
   readonly isEnding: () => boolean;
-  /** What all replicas wrote, those that ended too. */
+  /** The output of all replicas, including those that exited. */
   readonly output: () => string;
 };
 
@@ -88,7 +88,7 @@ async function startSlack(env: { readonly SLACK_BOT: string; readonly SLACK_APP:
 }
 
 function createReplicas(start: () => Promise<ServedProcess>, slack: SlackStandIn) {
-  const ended: ServedProcess[] = [];
+  const exited: ServedProcess[] = [];
   const living: ServedProcess[] = [];
   const took: { at: number; end: number; begin: number }[] = [];
   let isEnding = false;
@@ -109,7 +109,7 @@ function createReplicas(start: () => Promise<ServedProcess>, slack: SlackStandIn
       await old.kill("SIGTERM");
       isEnding = false;
       const gone = performance.now();
-      ended.push(old);
+      exited.push(old);
       const others = slack.connections();
       living[slot] = await start();
       await connected(others + 1);
@@ -117,7 +117,7 @@ function createReplicas(start: () => Promise<ServedProcess>, slack: SlackStandIn
     },
     took,
     isEnding: () => isEnding,
-    output: () => [...ended, ...living].map((replica) => replica.output()).join("\n"),
+    output: () => [...exited, ...living].map((replica) => replica.output()).join("\n"),
     end: async () => void (await Promise.all(living.map(async ({ kill }) => await kill("SIGKILL")))),
   };
 }

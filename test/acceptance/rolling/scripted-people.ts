@@ -22,7 +22,7 @@ export type People = AsyncDisposable & {
   readonly pressed: readonly Pressed[];
   /** Resolves at the moment of the next click, as it leaves the person's hand; gives up after half a minute. */
   readonly nextClick: () => Promise<void>;
-  /** Ends when whoever is in the middle of something has done it. */
+  /** Resolves when all actions in progress have finished. */
   readonly callOff: () => Promise<void>;
 };
 

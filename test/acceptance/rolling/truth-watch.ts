@@ -9,7 +9,7 @@ export type Untrue = { readonly what: string; readonly ms: number; readonly unti
 export type TruthWatch = AsyncDisposable & {
   /** What is untrue now. */
   readonly now: () => readonly string[];
-  /** Ends the watch and gives all that was ever untrue, the longest first. */
+  /** Stops watching and returns every mismatch that was seen, the longest first. */
   readonly end: () => Promise<readonly Untrue[]>;
 };
 

@@ -322,7 +322,7 @@ describe("snapshots in trouble", () => {
       expect(nodes).toEqual([(await world.cluster.activeNode()).name]);
     });
 
-    it("names the listener's http_write_timeout when that ends a slow snapshot", async () => {
+    it("names the listener's http_write_timeout when that aborts a slow snapshot", async () => {
       const [port] = await findFreePorts(1, { from: portsOfWorker().to - 10, to: portsOfWorker().to });
       const extraConfig = `listener "tcp" {\n address = "127.0.0.1:${port}"\n cluster_address = "127.0.0.1:0"\n tls_disable = true\n http_write_timeout = "5s"\n}`;
       await using world = await startWorld({ product, nodes: 1, extraConfig });

@@ -42,7 +42,7 @@ describeOnBoth(["vault", "openbao"], "snapshots of a real cluster", (product) =>
     return { code, out: out.join("\n"), err: err.join("\n") };
   };
 
-  it("are taken between two reloads, with a login that has the printed policy and ends each time", async () => {
+  it("are taken between two reloads, with a login that has the printed policy and is revoked each time", async () => {
     const disk = await world.directory();
     const file = await world.configure([disk]);
     await call("PUT", "sys/policies/acl/snapshots", {

@@ -19,7 +19,7 @@ function listing(modifiedMs?: number): BackupListing {
   };
 }
 
-/** A destination that gives these listings one after the other; a failure is thrown, and what hangs ends with its signal. */
+/** A destination that returns these listings in order. A failure is thrown, and a hanging listing stops on abort. */
 function destination(name: string, ...results: (BackupListing | FailureError | Promise<BackupListing>)[]) {
   const calls: AbortSignal[] = [];
   const list: BackupDestination["list"] = async (signal) => {
@@ -139,7 +139,7 @@ describe("the newest backup", () => {
     expect(nas.asked).toHaveLength(1);
   });
 
-  it("ends the listing under way when it is closed", async () => {
+  it("aborts the listing in progress when it is closed", async () => {
     const nas = destination("nas", Promise.withResolvers<BackupListing>().promise);
     const { age } = opened(nas);
     const abort = new AbortController();

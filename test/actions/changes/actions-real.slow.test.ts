@@ -97,7 +97,7 @@ describeWith(["openbao", "openssl"], "the actions on a real OpenBao cluster", ()
     expect(broken(await rotate.preconditions())).toEqual([]);
   });
 
-  it("vault.revoke-accessor ends a token with the tokens that it made", async () => {
+  it("vault.revoke-accessor revokes a token with its children", async () => {
     const made = (await root("POST", "auth/token/create", { policies: ["default"], display_name: "ci" })) as Made;
     const { accessor, client_token: token } = made.auth;
     const revoke = await world.act("vault.revoke-accessor", { accessor });
@@ -125,7 +125,7 @@ describeWith(["openbao", "openssl"], "the actions on a real OpenBao cluster", ()
     expect(await said.probe()).toMatchObject({ verdict: "done" });
   });
 
-  it(`vault.revoke-prefix revokes ${LEASES} leases, and is seen at work before it has ended`, async () => {
+  it(`vault.revoke-prefix revokes ${LEASES} leases, and is reported as in progress until it finishes`, async () => {
     await makeLeases({ cluster: server, token: server.rootToken, mounts: 1, each: LEASES });
     const revoke = await world.act("vault.revoke-prefix", { prefix: "auth/approle-0/login" });
     const facts = await revoke.preconditions();

@@ -20,11 +20,11 @@ const WELL: ProcessEnd = { exitCode: 0, endedBy: "", timedOut: false, output: ""
 
 type World = { readonly services: ActionServices; readonly ran: (readonly string[])[] };
 
-function world(command: Partial<ExecCommand> = {}, ends: Partial<ProcessEnd> = {}, executable = true): World {
+function world(command: Partial<ExecCommand> = {}, exit: Partial<ProcessEnd> = {}, executable = true): World {
   const ran: (readonly string[])[] = [];
   const go = async (_: ExecCommand, argv: readonly string[]): Promise<ProcessEnd> => {
     ran.push(argv);
-    return await Promise.resolve({ ...WELL, ...ends });
+    return await Promise.resolve({ ...WELL, ...exit });
   };
   const held = { ...COMMAND, ...command };
   const exec = {
@@ -139,8 +139,8 @@ describe("exec.run", () => {
       reason: "timeout",
       says: "timed out and was stopped; check",
     },
-  ])("does not say that nothing was done when $name ended it", async ({ ends, reason, says }) => {
-    expect(await settle(bind(world({}, ends)).perform(well()))).toMatchObject({
+  ])("does not say that nothing was done when $name ended it", async ({ ends: exit, reason, says }) => {
+    expect(await settle(bind(world({}, exit)).perform(well()))).toMatchObject({
       reason,
       retryable: false,
       message: expect.stringContaining(says),
@@ -153,8 +153,8 @@ describe("exec.run", () => {
     { name: "anything else", ends: { exitCode: 1 }, verdict: "unknown" },
     { name: "0, but too late", ends: { exitCode: 0, timedOut: true }, verdict: "unknown" },
     { name: "a signal", ends: { exitCode: -1, endedBy: "SIGKILL" }, verdict: "unknown" },
-  ])("has its effect decided by the exit code of verify: $name", async ({ ends, verdict }) => {
-    const held = world({}, ends);
+  ])("has its effect decided by the exit code of verify: $name", async ({ ends: exit, verdict }) => {
+    const held = world({}, exit);
     expect(await bind(held).probe(well())).toMatchObject({ verdict });
     expect(held.ran).toEqual([["/usr/bin/is-up", "vault-2"]]);
   });

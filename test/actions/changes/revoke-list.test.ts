@@ -54,8 +54,8 @@ describe("what people approve of vault.revoke-list", () => {
   });
 
   it("does not change when some of its tokens end", async () => {
-    const living = async (ended: readonly string[]) => {
-      const context = contextWithActive({ read: reading({ ended }) });
+    const living = async (gone: readonly string[]) => {
+      const context = contextWithActive({ read: reading({ ended: gone }) });
       const facts = await revokeList.preconditions({ ...context, services: listing(items(3)) }, { list: "leaked-ci" });
       return facts.find(({ name }) => name === "living");
     };

@@ -48,7 +48,7 @@ describe("vault.snapshot-save", () => {
     expect(fake.changes).toEqual([{ node: "vault-1", path: "sys/storage/raft/snapshot" }]);
   });
 
-  it("ends the answer of the server when the target refuses before it reads", async () => {
+  it("closes the server's response when the target refuses before it reads", async () => {
     let left = false;
     const body = async function* (): AsyncGenerator<Uint8Array> {
       try {

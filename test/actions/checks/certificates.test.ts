@@ -7,7 +7,7 @@ import { createFakeCluster, type FakeState } from "../fake-cluster.ts";
 
 const DAY_MS = 86_400_000;
 const SOON = certificate({ notAfter: NOW + 2 * DAY_MS });
-const ENDED = certificate({ notAfter: NOW - DAY_MS, trusted: false });
+const EXPIRED = certificate({ notAfter: NOW - DAY_MS, trusted: false });
 
 type Node = readonly [state: FakeState, shown: ListenerCertificate | undefined, address?: string];
 
@@ -30,12 +30,12 @@ describe("vault.certificates", () => {
   });
 
   it("has a node that clients refuse renewed first, also if it leads", async () => {
-    expect(await read(["standby", SOON], ["active", ENDED], ["unreachable", ENDED])).toMatchObject({
+    expect(await read(["standby", SOON], ["active", EXPIRED], ["unreachable", EXPIRED])).toMatchObject({
       due_names: ["vault-2", "vault-1", "vault-0"],
     });
   });
 
-  it("says when an authority ends before the node's own certificate", async () => {
+  it("says when a CA expires before the node's own certificate", async () => {
     expect(await read(["active", certificate({ chainNotAfter: NOW + DAY_MS })])).toMatchObject({
       nodes: [{ verdict: "ends-soon", chain_ends_first: true }],
     });

@@ -99,7 +99,7 @@ describe("vault.stability", () => {
     ]);
   });
 
-  it("gives slow nodes their time and still ends: it pauses less when a look took long, and half a second at least", async () => {
+  it("gives slow nodes their time and still finishes: it pauses less when a poll took long, and half a second at least", async () => {
     const fake = createFakeCluster(["active", "frozen", "frozen"]);
     const { context, pauses, passes } = watching(fake, []);
     const [node] = fake.cluster.nodes;

@@ -20,7 +20,7 @@ describe("a pause between two polls", () => {
     expect(pauses).toEqual([2000]);
   });
 
-  it("ends with the signal", async () => {
+  it("returns on abort", async () => {
     const ending = new AbortController();
     const waiting = pause({ services: {}, signal: ending.signal }, 60_000);
     ending.abort();

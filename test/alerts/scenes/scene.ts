@@ -46,5 +46,5 @@ export type Setup = WorldOptions & {
   readonly cluster?: Partial<TestClusterOptions>;
 };
 
-/** Makes a setup that needs servers of its own, such as a key service; `hold` ends them after the last scene. */
+/** Makes a setup that needs servers of its own, such as a KMS; `hold` stops them after the last test case. */
 export type MakeSetup = (hold: TroubledWorld["hold"]) => Promise<Setup>;

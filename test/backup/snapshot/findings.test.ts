@@ -63,7 +63,7 @@ describe("a file that is not a whole snapshot", () => {
       });
   });
 
-  it("blames the seal only if the server ended early", () => {
+  it("blames the seal only if the server stopped early", () => {
     expect(notWholeFailure("a.snap", new NotWhole("truncated", "why")).message).toContain("seal's key");
     expect(notWholeFailure("a.snap", new NotWhole("foreign", "why")).message).toMatch(/why; a server sends no such/u);
   });

@@ -12,7 +12,7 @@ import { createBucket, createLog, createSource, DAY, failure, HOUR, jobIn } from
 
 const MINUTE = 60_000;
 
-/** Sends a part of a snapshot, and then nothing until the request is ended. */
+/** Sends a part of a snapshot, and then nothing until the request is aborted. */
 async function* stalling(signal: AbortSignal): AsyncGenerator<Uint8Array> {
   yield wholeSnapshot().subarray(0, 2000);
   if (!signal.aborted) await once(signal, "abort");
@@ -148,7 +148,7 @@ describe("the snapshot agent", () => {
     expect(first.state).toMatchObject({ taken: 0, lastAttempt: { hasSucceeded: true } });
   });
 
-  it("ends a stream that stalls, and names the node", async () => {
+  it("aborts a stream that stalls, and names the node", async () => {
     await using on = world();
     on.node.body = stalling;
     const agent = on.start();

@@ -196,7 +196,7 @@ describe("a turn of the snapshot agent", () => {
             body: isCutOff ? () => inPieces(wholeSnapshot().subarray(0, 3000), 1024) : undefined,
           });
 
-          const hasEnded = await turnAt((now += laterMs), crash).then(
+          const hasFinished = await turnAt((now += laterMs), crash).then(
             () => true,
             () => false,
           );
@@ -207,7 +207,7 @@ describe("a turn of the snapshot agent", () => {
           if (of(id).every((key) => own.includes(key))) expect(of(id)).toEqual(own);
           const periods = of(id).map((key) => key.replace(/T(\d\d).*/u, (_all, hour) => `T${Math.floor(hour / 6)}`));
           expect(periods).toEqual([...new Set(periods)]);
-          if (hasEnded) expect(of(id).map((key) => objects.get(key))).toContain(objects.get(POINTER));
+          if (hasFinished) expect(of(id).map((key) => objects.get(key))).toContain(objects.get(POINTER));
         }
       }),
       { numRuns: 30 },

@@ -31,7 +31,7 @@ describe("askApproval", () => {
     expect((await ask({ ...run, phase: { ...run.phase, gate } }, typed)).answer).toBe(answer);
   });
 
-  it("gives nothing when the input ended: nobody agreed", async () => {
+  it("returns nothing at the end of input, because nobody agreed", async () => {
     expect((await ask(atGate(), undefined)).answer).toBeUndefined();
   });
 

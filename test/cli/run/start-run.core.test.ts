@@ -89,7 +89,7 @@ describe("sealwatch run --dry-run", () => {
     expect(err).toContain("A peer is dropped");
   });
 
-  it("ends well when a call needs a value of an earlier one, and names the call that it cannot plan yet", async () => {
+  it("succeeds when a call needs a value of an earlier one, and names the call that it cannot plan yet", async () => {
     const later = `  - { id: again, do: vault.raft-remove-peer, with: { node: "\${steps.drop.removed_id}" } }\n`;
     await using files = await world(
       `${RUNBOOK.replace("steps:", "steps:\n  - { id: stop, manual: Stop it. }")}${later}`,

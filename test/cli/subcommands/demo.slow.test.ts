@@ -38,7 +38,7 @@ const OBSERVED = [
 ];
 
 describe("sealwatch demo --tour", () => {
-  it("plays both nights, with a tick for everything that was observed, and ends with 0", async () => {
+  it("runs both nights, with a tick for everything that was observed, and exits with 0", async () => {
     const { code, out, err } = await call(["demo", "--tour"]);
     expect(err).toBe("starting a cluster, sealwatch, and stand-ins for Slack and Prometheus …");
     expect(ticks(out.split("\n"))).toEqual(OBSERVED);
@@ -47,7 +47,7 @@ describe("sealwatch demo --tour", () => {
     expect(code).toBe(0);
   });
 
-  it("ends with 1 and without a tick where a stage goes wrong", async () => {
+  it("exits with 1 and without a tick where a stage goes wrong", async () => {
     const { io, out, err } = captureIo();
     const sabotaged: typeof startDemoWorld = async (options) => {
       const world = await startDemoWorld(options);
@@ -61,7 +61,7 @@ describe("sealwatch demo --tour", () => {
     expect(out.join("\n")).not.toContain("Every stage was observed.");
   });
 
-  it("ends also when something does not stop, and says so", async () => {
+  it("exits even when something does not stop, and says so", async () => {
     const { io, err } = captureIo();
     const never = async () => await Promise.withResolvers<void>().promise;
     const stuck = { app: {}, slack: {}, cluster: { nodes: [] }, [Symbol.asyncDispose]: never } as unknown as DemoWorld;
@@ -74,7 +74,7 @@ describe("sealwatch demo --tour", () => {
     expect(err.at(-1)).toBe("sealwatch demo: not everything has stopped after 30s; it ends now");
   });
 
-  it("ends with 1 when the cluster cannot be started", async () => {
+  it("exits with 1 when the cluster cannot be started", async () => {
     const { code, out, err } = await call(["demo", "--tour", "--vault-bin", "/nowhere/bao"]);
     expect(code).toBe(1);
     expect(out).toBe("");
@@ -94,7 +94,7 @@ describe("the stage of the tour", () => {
 });
 
 describe("sealwatch demo", () => {
-  it("prints where everything is, and ends with 0 on Ctrl-C though the input has ended long before", async () => {
+  it("prints where everything is, and exits with 0 on Ctrl-C though the input has ended long before", async () => {
     const { io, out } = captureIo();
     const interrupted = new AbortController();
     const code = main(["demo", "--port", "0"], { io, env: {}, signal: interrupted.signal });
@@ -115,7 +115,7 @@ describe("sealwatch demo", () => {
     await expect(fetch(metrics ?? "")).rejects.toThrow("fetch failed");
   });
 
-  it("takes faults from the keyboard, says what it does not know, and ends at `quit`", async () => {
+  it("takes faults from the keyboard, says what it does not know, and exits at `quit`", async () => {
     const typed = [
       "",
       "seal vault-1",

@@ -58,7 +58,7 @@ calls:
     await rm(directory, { recursive: true });
   });
 
-  it("gives an overview of a file: steps, branches, gates and ends, and no control character", async () => {
+  it("gives an overview of a file: steps, branches, gates and outcomes, and no control character", async () => {
     const { code, out } = await show(file("hand-over"));
     expect([code, out]).toEqual([
       0,

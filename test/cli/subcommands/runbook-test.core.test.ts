@@ -25,7 +25,7 @@ describe("sealwatch runbook test", () => {
 
   afterAll(async () => await rm(directory, { recursive: true }));
 
-  it("plays the tests of the runbook that is named and ends with 0 when all come out as they should", async () => {
+  it("runs the named runbook's tests and exits with 0 when all pass", async () => {
     const { code, out } = await call(["runbook", "test", handOver, "--coverage"]);
     expect(out.split("\n").filter((line) => !line.startsWith("  ok"))).toEqual([
       join(fixtures, "hand-over.test.yaml"),
@@ -35,7 +35,7 @@ describe("sealwatch runbook test", () => {
     expect(code).toBe(0);
   });
 
-  it("shows what came out otherwise with the timeline, and ends with 1", async () => {
+  it("shows the differences with the timeline, and exits with 1", async () => {
     const file = await writeTests((text) => text.replace("outcome: resolved", "outcome: stopped"));
     const { code, out } = await call(["runbook", "test", file]);
     expect(code).toBe(1);
@@ -52,7 +52,7 @@ describe("sealwatch runbook test", () => {
     expect(out).toContain("17 test(s), 1 failed, in ");
   });
 
-  it("ends with 1 when a branch was not taken and the coverage is asked for", async () => {
+  it("exits with 1 when coverage is required and a branch was not taken", async () => {
     const only = ["--only", "nothing is to be done"];
     expect((await call(["runbook", "test", handOver, ...only])).code).toBe(0);
     const { code, out } = await call(["runbook", "test", handOver, ...only, "--coverage"]);
@@ -79,7 +79,7 @@ describe("sealwatch runbook test", () => {
     });
   });
 
-  it("ends with 2 and says where a test file is wrong, and plays nothing", async () => {
+  it("exits with 2, says where a test file is wrong, and runs nothing", async () => {
     const file = await writeTests((text) => text.replace("at: why", "at: wy"));
     const { code, out, err } = await call(["runbook", "test", file]);
     expect(err).toMatch(
@@ -88,7 +88,7 @@ describe("sealwatch runbook test", () => {
     expect({ code, out }).toEqual({ code: 2, out: "" });
   });
 
-  it("ends with 2 when the runbook beside the tests is no good", async () => {
+  it("exits with 2 when the runbook beside the tests is invalid", async () => {
     const file = await writeTests((text) => text);
     const runbook = join(directory, "hand-over.yaml");
     const text = await readFile(runbook, "utf8");
@@ -106,7 +106,7 @@ describe("sealwatch runbook test", () => {
       why: 'no test is called "nothing of the kind"',
     },
     { name: "there is no such file", args: ["nowhere.test.yaml"], why: "nowhere.test.yaml:1:1: " },
-  ])("ends with 2 when $name", async ({ args, why }) => {
+  ])("exits with 2 when $name", async ({ args, why }) => {
     const { code, err } = await call(["runbook", "test", ...(args.length === 2 ? [fixtures] : []), ...args]);
     expect(err).toContain(why);
     expect(code).toBe(2);

@@ -83,7 +83,7 @@ describe("sealwatch runbook upgrade", () => {
     expect(await readFile(file, "utf8")).toBe(old);
   });
 
-  it("goes on after a file that is no runbook, and ends with 2", async () => {
+  it("continues after a file that is not a runbook, and exits with 2", async () => {
     const [missing, broken] = [join(directory, "missing.yaml"), join(directory, "broken.yaml")];
     await writeFile(broken, "id: [");
     const { code, err } = await upgrade(missing, broken, file);

@@ -205,7 +205,7 @@ describe("sealwatch slack check", () => {
     expect(find(rows, "connection")).toMatchObject({ level: "ok" });
   });
 
-  it("ends with 2, and asks nobody, when a token is not there", async () => {
+  it("exits with 2, and sends no request, when a token is missing", async () => {
     await using files = await startSlackFiles({ slack: { botToken: { env: "NOT_SET" } } });
     const { code, err } = await files.run("check");
     expect({ code, calls: files.workspace.calls() }).toEqual({ code: 2, calls: [] });
@@ -266,7 +266,7 @@ describe("sealwatch slack check, with a token for deleting", () => {
 });
 
 describe("sealwatch slack, without what it needs", () => {
-  it("ends with 2 when no Slack is configured", async () => {
+  it("exits with 2 when no Slack is configured", async () => {
     await using directory = await temporaryDirectory();
     const config = join(directory.path, "sealwatch.yaml");
     await writeFile(config, "clusters: [{ name: prod, nodes: [{ name: a, address: 'http://127.0.0.1:9' }] }]\n");
@@ -274,7 +274,7 @@ describe("sealwatch slack, without what it needs", () => {
     expect({ code, err }).toEqual({ code: 2, err: expect.stringContaining("no Slack is configured") });
   });
 
-  it("ends with 2 when the configuration is bad", async () => {
+  it("exits with 2 when the configuration is bad", async () => {
     const { code } = await call(["slack", "check", "--config", "/nowhere/sealwatch.yaml"]);
     expect(code).toBe(2);
   });

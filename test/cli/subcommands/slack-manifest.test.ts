@@ -69,13 +69,13 @@ describe("sealwatch slack manifest", () => {
     { name: "there is none", args: [] },
     { name: "it is not https", args: ["--url", "http://sealwatch.example"] },
     { name: "it is no address", args: ["--url", "sealwatch"] },
-  ])("ends with 2 over HTTP when $name", async ({ args }) => {
+  ])("exits with 2 over HTTP when $name", async ({ args }) => {
     const { code, out, err } = await manifest({ slack: SLACK }, "--mode", "http", ...args);
     expect({ code, out }).toEqual({ code: 2, out: "" });
     expect(err).toContain("--url https://");
   });
 
-  it("ends with 2 when the configuration is of another form", async () => {
+  it("exits with 2 when the configuration is of another form", async () => {
     const { code, err } = await manifest({ slack: { ...SLACK, chanel: "C0" } });
     expect(code).toBe(2);
     expect(err).toContain("chanel");

@@ -88,7 +88,7 @@ describe("snapshot inspect of a file", () => {
     });
   });
 
-  it("ends at Ctrl-C, even if standard input has fallen silent", async () => {
+  it("exits on Ctrl-C, even if standard input has stalled", async () => {
     const child = spawn(process.execPath, [MAIN, "snapshot", "inspect", "-"], {
       timeout: 50_000,
       killSignal: "SIGKILL",
@@ -100,7 +100,7 @@ describe("snapshot inspect of a file", () => {
     expect(await exited).toEqual([2, null]);
   });
 
-  it("ends with 1, the finding and advice if the snapshot is not whole", async () => {
+  it("exits with 1, the finding and advice if the snapshot is not intact", async () => {
     const file = await fileWith("half.snap", whole.subarray(0, 9000));
     expect(await inspect(file)).toMatchObject({
       code: 1,
@@ -120,7 +120,7 @@ describe("snapshot inspect of a file", () => {
     [["https:/127.0.0.1/a.snap?canary"], "no such file"],
     [["http://me:canary@127.0.0.1/a.snap"], "no password in a URL"],
     [["s3://bucket/prod/"], "it names no object"],
-  ])("ends with 2 and no verdict for %j", async (args, why) => {
+  ])("exits with 2 and no verdict for %j", async (args, why) => {
     const result = await inspect(...args);
     expect(result).toEqual({ code: 2, out: "", err: expect.stringContaining(why) });
     expect(result.err).not.toContain("canary");
@@ -221,7 +221,7 @@ describe("snapshot inspect --from", () => {
     [["nigthly"], 'did you mean "nightly"?'],
     [["weekly"], "it holds no backup; ignored: 1 file"],
     [["weekly", "gone.snap"], "gone.snap"],
-  ])("ends with 2 for %j", async (args, why) => {
+  ])("exits with 2 for %j", async (args, why) => {
     expect(await from(...args)).toEqual({ code: 2, out: "", err: expect.stringContaining(why) });
   });
 });

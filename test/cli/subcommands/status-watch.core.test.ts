@@ -4,7 +4,7 @@ import { waitFor } from "../../../src/demo/wait-for.ts";
 import { captureIo } from "../captured-io.ts";
 import { startClusterFiles } from "../cluster-files.ts";
 
-it("status --watch --json prints a line for each change, and ends with the code of its last look", async () => {
+it("status --watch --json prints a line for each change, and exits with the code of its last poll", async () => {
   await using files = await startClusterFiles();
   const { io, out } = captureIo();
   const stop = new AbortController();

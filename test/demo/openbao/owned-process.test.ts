@@ -27,7 +27,7 @@ describe("startOwnedProcess", () => {
     await using directory = await temporaryDirectory();
     const script = "console.log(process.cwd(), process.env.PATH); console.error('oops'); process.exit(3)";
     const started = await startOwnedProcess(program(directory.path, script));
-    expect(await started.ended).toBe("code 3");
+    expect(await started.exited).toBe("code 3");
     expect(started.running()).toBe(false);
     expect(await readFile(join(directory.path, "program.log"), "utf8")).toBe(`${directory.path} undefined\noops\n`);
   });
@@ -38,7 +38,7 @@ describe("startOwnedProcess", () => {
     expect(isRunning(started.pid)).toBe(true);
     await started.kill();
     expect(isRunning(started.pid)).toBe(false);
-    expect(await started.ended).toBe("SIGKILL");
+    expect(await started.exited).toBe("SIGKILL");
     await started.kill();
   });
 
@@ -50,7 +50,7 @@ describe("startOwnedProcess", () => {
     expect(isRunning(started.pid)).toBe(false);
   });
 
-  it("ends with its parent, when the parent exits and when it is killed", async () => {
+  it("exits with its parent, when the parent exits and when it is killed", async () => {
     await using directory = await temporaryDirectory();
     const options = JSON.stringify(program(directory.path, FOREVER));
     const start = `const { startOwnedProcess } = await import(${JSON.stringify(SOURCE)});

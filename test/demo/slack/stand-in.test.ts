@@ -353,14 +353,14 @@ describe("the stand-in's people", () => {
     slack.mute();
     const { url } = await call(slack, "apps.connections.open", {}, TOKENS.appToken);
     const stalled = new WebSocket(String(url));
-    const ended = new Promise((resolve) => stalled.once("error", resolve));
+    const failed = new Promise((resolve) => stalled.once("error", resolve));
     await call(slack, "auth.test");
     slack.unmute();
     const { socket } = await connect(slack);
     expect(slack.connections()).toBe(1);
     expect(stalled.readyState).toBe(WebSocket.CONNECTING);
     stalled.terminate();
-    await ended;
+    await failed;
     socket.terminate();
   });
 

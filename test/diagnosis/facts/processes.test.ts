@@ -28,10 +28,13 @@ const DYING: readonly ProcessObservation[] = [
   [160, "a", 90],
 ];
 
-it.each([0, 600_000])("three leaders that ended are told with their memory, with a clock %d ms ahead", (skewMs) => {
-  expect(restartsAfter(DYING.slice(0, -1), skewMs)).toEqual([]);
-  expect(restartsAfter(DYING, skewMs)).toEqual([["", "3 restarts of a, b; last seen with 400, 404, 408 MB"]]);
-});
+it.each([0, 600_000])(
+  "three leaders that exited are reported with their memory, with a clock %d ms ahead",
+  (skewMs) => {
+    expect(restartsAfter(DYING.slice(0, -1), skewMs)).toEqual([]);
+    expect(restartsAfter(DYING, skewMs)).toEqual([["", "3 restarts of a, b; last seen with 400, 404, 408 MB"]]);
+  },
+);
 
 it("is over ten minutes after the last restart", () => {
   expect(restartsAfter([...DYING, [600, "a", 90]])).toHaveLength(1);

@@ -237,7 +237,7 @@ async function runPod({ admin, kubeconfigOf }: KubernetesApi) {
   return { file: await kubeconfigOf("vault", "sealwatch"), permit };
 }
 
-/** A shell with the product's program, kubectl and sealwatch. A command throws unless it ends with 0. */
+/** A shell with the product's binary, kubectl and sealwatch. A command throws unless it exits with 0. */
 async function openShell(product: ServerProduct, home: string, env: Readonly<Record<string, string>>) {
   await symlink(requireBinary(product), join(home, product === "vault" ? "vault" : "bao"));
   await symlink(requireBinary("kubectl"), join(home, "kubectl"));

@@ -104,7 +104,7 @@ describeOnBoth(["vault", "openbao"], "sealwatch doctor --hardening on a real ser
     });
   });
 
-  it("calls nothing good or bad when the server is gone, and ends with 0 as doctor does for warnings", async () => {
+  it("calls nothing good or bad when the server is gone, and exits with 0 as doctor does for warnings", async () => {
     await server.stop();
 
     const result = await checked.check();

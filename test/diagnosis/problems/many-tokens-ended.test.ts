@@ -2,18 +2,20 @@ import { expect, it } from "@jest/globals";
 import { manyTokensEnded } from "../../../src/diagnosis/problems/many-tokens-ended.ts";
 import { found, NOW } from "../seen.ts";
 
-const ended = (count: number, secondsAgo: number) => {
+const revoked = (count: number, secondsAgo: number) => {
   const lately = { count, since: NOW - 300_000, until: NOW - secondsAgo * 1000 };
   return { facts: { revocations: { leader: "vault-0", children: 0, lately, leases: 4786 } } };
 };
 
 it("says whether Vault is still at it", () => {
-  expect(found(manyTokensEnded, ended(3214, 10))).toEqual([
+  expect(found(manyTokensEnded, revoked(3214, 10))).toEqual([
     ["", "3214 tokens were revoked with it, and it goes on, 4786 leases are left"],
   ]);
-  expect(found(manyTokensEnded, ended(8000, 200))).toEqual([["", "8000 tokens were revoked with it, and it is over"]]);
+  expect(found(manyTokensEnded, revoked(8000, 200))).toEqual([
+    ["", "8000 tokens were revoked with it, and it is over"],
+  ]);
 });
 
 it("is not there for the few that a job's token takes with it", () => {
-  expect(found(manyTokensEnded, ended(40, 10))).toEqual([]);
+  expect(found(manyTokensEnded, revoked(40, 10))).toEqual([]);
 });

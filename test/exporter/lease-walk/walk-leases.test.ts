@@ -217,7 +217,7 @@ describe("a walk that meets trouble", () => {
     expect(listed(cluster)).toEqual([]);
   });
 
-  it("ends at once when nobody wants it any more, even while it waits for its pace", async () => {
+  it("stops at once when aborted, even while it is throttled", async () => {
     const time = createManualTime();
     const cluster = clusterWith(LEASES);
     const ending = new AbortController();

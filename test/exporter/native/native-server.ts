@@ -12,7 +12,7 @@ export type NativeServerOptions = {
   readonly clusterId?: string;
 };
 
-/** A fake node over a real socket; it counts how often its metrics were read. Disposal ends it. */
+/** A fake node over a real socket; it counts how often its metrics were read. Disposal stops it. */
 export type NativeServer = AsyncDisposable & { readonly address: string; readonly reads: () => number };
 
 /** Responds with a whole page. */

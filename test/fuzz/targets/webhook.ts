@@ -13,11 +13,11 @@ const annotations = {
   description: "since 03:02",
   runbook_url: "https://sealwatch.example/runbooks/a",
 };
-const ended = alert({ status: "resolved", endsAt: "2026-11-22T03:08:00Z", annotations });
+const resolved = alert({ status: "resolved", endsAt: "2026-11-22T03:08:00Z", annotations });
 const BODIES = [
   payload(),
-  payload({ alerts: [alert({ annotations }), ended] }),
-  payload({ status: "resolved", alerts: [ended] }),
+  payload({ alerts: [alert({ annotations }), resolved] }),
+  payload({ status: "resolved", alerts: [resolved] }),
 ];
 const DICTIONARY = [
   "severity",
@@ -35,7 +35,7 @@ const KNOWN = toAlertGroup(Payload.parse(payload()), NOW - 60_000);
 export const webhook = fuzzerOf({
   make: (dice) => {
     const body = mutateJson(dice, dice.pick(BODIES), DICTIONARY) as object;
-    const alerts = mutateJson(dice, [alert({ annotations }), ended], DICTIONARY);
+    const alerts = mutateJson(dice, [alert({ annotations }), resolved], DICTIONARY);
     return dice.chance(0.3) ? body : { ...body, alerts };
   },
   read: (body) => {

@@ -30,11 +30,11 @@ describe("a call to a node that accepts and says nothing", () => {
   it.each([
     { name: "an answer", call: send },
     { name: "a stream", call: openStream },
-  ])("ends at its own time while the connection is being made, for $name", async ({ call }) => {
+  ])("times out while the connection is being made, for $name", async ({ call }) => {
     await expect(call(dispatcher, { ...request, timeoutMs: 30 })).rejects.toMatchObject({ kind: "timeout" });
   });
 
-  it("ends with the caller's signal while the connection is being made", async () => {
+  it("aborts on the caller's signal while the connection is being made", async () => {
     const controller = new AbortController();
     const sent = send(dispatcher, { ...request, signal: controller.signal });
     controller.abort();

@@ -141,7 +141,7 @@ describe("a request counts as not sent", () => {
   const post = async (url: string, keys = {}, timeoutMs = 10_000) =>
     await createServiceClient(keys, { section: "a" }).send({ method: "POST", url, timeoutMs, maxBytes: 1000 });
 
-  it("if the time ends during the TLS handshake", async () => {
+  it("if it times out during the TLS handshake", async () => {
     const unresponsive = createTcpServer((socket) => socket.resume().on("error", () => {})).listen(0, "127.0.0.1");
     await once(unresponsive, "listening");
     const url = `https://127.0.0.1:${(unresponsive.address() as AddressInfo).port}`;

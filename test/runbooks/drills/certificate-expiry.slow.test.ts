@@ -22,7 +22,7 @@ jest.setTimeout(300_000);
 const day = (days: number): Date => new Date(Date.now() + days * 86_400_000);
 
 describeOnBoth(["vault", "openbao", "openssl"], "certificate-expiry on a real cluster", (product) => {
-  it("with ended certificates on every node: sealwatch trusts no answer, and sees each node read the file that was renewed long ago", async () => {
+  it("with expired certificates on every node: sealwatch trusts no response, and sees each node read the file that was renewed long ago", async () => {
     await using world = await startDrill({ product, nodes: 3, multiplier: 3 });
     const { cluster } = world;
     const before = await processesOf(cluster);

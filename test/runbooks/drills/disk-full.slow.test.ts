@@ -170,7 +170,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "disk-full on a real cluster", (
     });
 
     describe("without an alert", () => {
-      it("with vault.db filling its disk: the server ends, a person names it, and it is started on a larger volume", async () => {
+      it("with vault.db filling its disk: the server exits, a person names it, and it is started on a larger volume", async () => {
         await using world = await startDrill({ product, nodes: 3, multiplier: 5 });
         const { cluster } = world;
         const [node] = await standbysOf(cluster);

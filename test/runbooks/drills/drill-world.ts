@@ -28,7 +28,7 @@ export type DrillOptions = {
   readonly config?: (resources: { readonly directory: string; readonly cluster: OpenBaoCluster }) => object;
   /** More keys of the cluster's entry. */
   readonly entry?: (resources: { readonly directory: string; readonly cluster: OpenBaoCluster }) => object;
-  /** Sets up what the program needs besides the cluster, once the configuration is written. It ends before the cluster. */
+  /** Sets up what sealwatch needs besides the cluster, once the configuration is written. It is stopped before the cluster. */
   readonly prepare?: (cluster: OpenBaoCluster, settings: Settings) => Promise<AsyncDisposable>;
 };
 

@@ -20,7 +20,7 @@ jest.setTimeout(1_200_000);
 const CHILDREN = 600;
 
 describeOnBoth(["vault", "openbao"], "emergency-seal with a stolen token that has made hundreds", (product) => {
-  it("finds it in the audit log, ends it before its children, and follows the revocation to its end", async () => {
+  it("finds it in the audit log, revokes it before its children, and follows the revocation to its end", async () => {
     await using world = await startDrill({ product, nodes: 3, tls: false, multiplier: 5, links: true }, LISTS);
     const { cluster } = world;
     const leader = await cluster.activeNode();
@@ -30,7 +30,7 @@ describeOnBoth(["vault", "openbao"], "emergency-seal with a stolen token that ha
     await makeToken("create-orphan");
     await listFromAuditLog(world, stolen);
     const before = (await listAccessors(cluster)).length;
-    // As between zones: on loopback a fast machine ends some hundreds within the call.
+    // As between zones: on loopback a fast machine revokes some hundreds within the call.
     for (const { link } of cluster.nodes) link?.delay(2);
     const refused = { afterMs: 0, tokensLeft: 0 };
 

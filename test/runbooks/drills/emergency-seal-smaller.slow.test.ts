@@ -76,7 +76,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "emergency-seal, where less or m
   );
 
   it(
-    "with a frozen node: two seal the others after a no, the frozen one is not taken for sealed, and somebody ends its process",
+    "with a frozen node: two seal the others after a rejection, the frozen one is not taken for sealed, and somebody stops its process",
     async () => {
       await using world = await startDrill({ product, nodes: 3 });
       const { cluster } = world;
@@ -119,7 +119,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "emergency-seal, where less or m
   );
 
   it(
-    "with logins that are misused: a quota keeps them out, and then the method is disabled by hand, which ends their tokens",
+    "with logins that are misused: a quota keeps them out, and then the method is disabled by hand, which revokes their tokens",
     async () => {
       await using world = await startDrill({ product, nodes: 1 });
       const { cluster } = world;

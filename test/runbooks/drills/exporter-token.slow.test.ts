@@ -21,7 +21,7 @@ const NEW_TOKEN = { how: answeredBy("alice", "a new token") };
 const Created = z.object({ auth: z.object({ client_token: z.string() }) });
 
 describeOnBoth(["vault", "openbao", "openssl"], "exporter-token on a real cluster", (product) => {
-  it("replaces a token that ends, goes on only when the new one has the right policy, and sees the old one revoked", async () => {
+  it("replaces an expiring token, goes on only when the new one has the right policy, and sees the old one revoked", async () => {
     await using drill = await startWithFile(product);
     const { world, file, run, keep } = drill;
     const old = await drill.endingToken();

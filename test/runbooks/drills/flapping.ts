@@ -9,7 +9,7 @@ const LONG = { timeoutMs: 100_000 } as const;
 export type Flapping = AsyncDisposable & {
   /** Resolves when the lead has gone to another node so often. */
   readonly turned: (times: number) => Promise<void>;
-  /** Ends it; all nodes run when it resolves. */
+  /** Stops it; all nodes run when it resolves. */
   readonly stop: () => Promise<void>;
 };
 

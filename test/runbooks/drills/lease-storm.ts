@@ -58,9 +58,9 @@ export async function makeLeasesAt(cluster: OpenBaoCluster, path: string, count:
 export async function startNoisyClient(cluster: OpenBaoCluster, path: string): Promise<NoisyClient> {
   const lender = await openLender(cluster, await cluster.activeNode());
   const codes = new Map<number, number>();
-  const ends = new AbortController();
+  const controller = new AbortController();
   const requestLoop = (async () => {
-    while (!ends.signal.aborted) {
+    while (!controller.signal.aborted) {
       const code = await lender.ask(path).catch(() => 0);
       codes.set(code, (codes.get(code) ?? 0) + 1);
       // One that is refused tries again a little later, as a client library would.
@@ -68,7 +68,7 @@ export async function startNoisyClient(cluster: OpenBaoCluster, path: string): P
     }
   })();
   const stop = async (): Promise<void> => {
-    ends.abort();
+    controller.abort();
     await requestLoop;
     await lender[Symbol.asyncDispose]();
   };

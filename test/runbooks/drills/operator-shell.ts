@@ -8,10 +8,10 @@ import type { Moment } from "./carry-out.ts";
 import type { DrillWorld } from "./drill-world.ts";
 
 /** What a command printed MAY HOLD KEYS, so a test compares only parts of it. */
-type Ended = { readonly code: number; readonly printed: string };
+type CommandResult = { readonly code: number; readonly printed: string };
 
 /** Runs a line as a person does, and types `secret` when the program asks for it. */
-export type OperatorShell = (line: string, secret?: string) => Promise<Ended>;
+export type OperatorShell = (line: string, secret?: string) => Promise<CommandResult>;
 
 const MAIN = fileURLToPath(new URL("../../../src/main.ts", import.meta.url));
 

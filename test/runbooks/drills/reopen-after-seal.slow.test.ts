@@ -29,7 +29,7 @@ const unsealRequestedNode: Scene = async ({ world: { cluster }, loaded: { run } 
   const { body } = await cluster.call(node, "GET", "sys/seal-status").catch(() => ({ body: undefined }));
   const { type = "" } = (body ?? {}) as { readonly type?: string };
   if (type !== "shamir") await node.kill();
-  // OpenBao 2.7.2 now and then ends when it is sealed.
+  // OpenBao 2.7.2 sometimes exits when it is sealed.
   if (node.pid === undefined) await node.start();
   await node.unseal();
 };

@@ -66,7 +66,7 @@ export async function sealUnderAttack(world: DrillWorld, { name, words, itself }
 const AS_INSTRUCTED: Script = {
   measure: answeredBy("alice", "seal everything"),
   reason: answeredBy("alice", "a token leaked"),
-  // OpenBao 2.7.2 now and then ends when it is sealed; whoever looks sees that the process is gone.
+  // OpenBao 2.7.2 sometimes exits when it is sealed; whoever checks sees that the process is gone.
   silent: async (moment) => {
     expect(moment.world.cluster.nodes.some(({ pid }) => pid === undefined)).toBe(true);
     await doneBy("alice")(moment);

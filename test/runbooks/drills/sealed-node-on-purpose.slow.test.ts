@@ -39,7 +39,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster d
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "stopped" });
     expect(allTextOf(carried.ended)).toContain("Sealed on purpose by erin at");
     expect(stepsOf(carried.ended)).toMatchObject({ deliberate: "unexpected", each: "pending" });
-    // OpenBao 2.7.2 now and then ends when it is sealed; what runs must be sealed, without a share entered.
+    // OpenBao 2.7.2 sometimes exits when it is sealed; what runs must be sealed, without a share entered.
     for (const node of cluster.nodes.filter(({ pid }) => pid !== undefined))
       expect((await cluster.call(node, "GET", "sys/seal-status", undefined, "")).body).toMatchObject({
         sealed: true,

@@ -34,7 +34,7 @@ function response(parts: Partial<Command<"record-performed">> = {}): RunCommand 
   };
 }
 
-function endedBadly(reason: "server-error" | "denied" = "server-error"): RunCommand {
+function failedResponse(reason: "server-error" | "denied" = "server-error"): RunCommand {
   const failure = { reason, message: "it ended with code 3", retryable: false };
   return response({
     outcome: { ok: false, failure },
@@ -71,14 +71,14 @@ describe("a call without a proof", () => {
 
   it.each(["answer-suffices", "people-decide"] as const)("asks people at once after an error response (%s)", (kind) => {
     const run = given(...toCall(kind))
-      .when(endedBadly())
+      .when(failedResponse())
       .thenEvents("ProbeBegun", "OutcomeUnknown");
     expect(run.phase).toMatchObject({ name: "unknown", evidence: "it ended with code 3" });
     expect(callStep(run)?.printed?.text).toBe("no such host");
   });
 
   it("simply fails when the response proves that nothing was done", () => {
-    expect(given(...toCall("answer-suffices")).when(endedBadly("denied")).events).toMatchObject([
+    expect(given(...toCall("answer-suffices")).when(failedResponse("denied")).events).toMatchObject([
       { type: "StepStuck" },
     ]);
   });
@@ -102,9 +102,9 @@ describe("a call with a proof", () => {
     expect(callStep(run as OpenRun)?.text).toBe("ended with code 0; proof: it is gone");
   });
 
-  it("does not hide that its program ended badly", () => {
+  it("does not hide that its program failed", () => {
     const run = given(...toAttempted)
-      .when(endedBadly())
+      .when(failedResponse())
       .thenEvents("Said", "ProbeBegun");
     expect(run.notes.map(({ text }) => text)).toEqual(["it ended with code 3"]);
   });
@@ -175,7 +175,7 @@ describe("a program's output in the views", () => {
   });
 
   it("is shown to the people who must decide, in the terminal and in Slack", () => {
-    const undecided = play([...toCall("people-decide"), endedBadly()]).events;
+    const undecided = play([...toCall("people-decide"), failedResponse()]).events;
     expect(renderRun(loaded(undecided).run).at(-1)?.lines).toContain("    │ no such host");
     expect(JSON.stringify(render(undecided).messages)).toContain("The program wrote:\\n```\\nno such host\\n```");
   });

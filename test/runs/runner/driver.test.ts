@@ -66,7 +66,7 @@ describe("an instance that carries runs", () => {
     expect(world.asked.filter((what) => what === "perform")).toHaveLength(1);
   });
 
-  it("ends a read that takes longer than 10 s, and pauses before the next", async () => {
+  it("cancels a read that takes longer than 10 s, and pauses before the next", async () => {
     const world = createWorld(runbookOf(ABSENT));
     world.outside.read = hanging;
     const first = await world.begun();
@@ -82,7 +82,7 @@ describe("an instance that carries runs", () => {
     expect(world.time.pending()).toBe(0);
   });
 
-  it("ends a call that takes longer than 30 s, and looks for its effect instead of calling again", async () => {
+  it("cancels a call that takes longer than 30 s, and probes for its effect instead of calling again", async () => {
     const world = createWorld();
     world.outside.perform = hanging;
     const first = await world.begun();
@@ -97,7 +97,7 @@ describe("an instance that carries runs", () => {
     expect((await openRun(first, runId)).phase).toMatchObject({ name: "gate", gate: { id: "remove.2", votes: [] } });
   });
 
-  it("ends what is no longer wanted, and does not record its late answer", async () => {
+  it("cancels what is no longer wanted, and does not record its late result", async () => {
     const world = createWorld(runbookOf(WATCHED, ABSENT));
     const signals: AbortSignal[] = [];
     const late = Promise.withResolvers<{ known: boolean }>();
@@ -116,7 +116,7 @@ describe("an instance that carries runs", () => {
     expect((await openRun(first, runId)).phase).toMatchObject({ name: "waiting", step: "absent" });
   });
 
-  it("ends the reads of a run that was aborted", async () => {
+  it("cancels the reads of a run that was aborted", async () => {
     const world = createWorld(runbookOf(ABSENT));
     let signal: AbortSignal | undefined;
     world.outside.read = async (given) => {
@@ -209,7 +209,7 @@ describe("a cluster that leaves the configuration and comes back", () => {
 });
 
 describe("an instance that is stopped", () => {
-  it("ends reads at once, records nothing of them and leaves no timer", async () => {
+  it("cancels reads at once, records nothing of them and leaves no timer", async () => {
     const world = createWorld(runbookOf(ABSENT));
     world.outside.read = hanging;
     const first = await world.begun();

@@ -172,7 +172,7 @@ describe("an instance that cannot carry a run", () => {
 });
 
 describe("the token of a call", () => {
-  it("that cannot be ended takes nothing from what the call answered", async () => {
+  it("that cannot be revoked does not lose the call's response", async () => {
     const plan = { call: { name: "test.remove-peer", with: {} } } as Extract<Effect, { type: "perform" }>["plan"];
     const attempt = { id: "R1/remove/1", at: T0, holder: "host:1:x", epoch: 0, deadline: T0 + 30_000, approvedBy: [] };
     const { checks, actions } = registriesOf(goodOutside());
@@ -214,7 +214,7 @@ describe("the token of a call", () => {
     });
   });
 
-  it("is not even minted when the run was ended before the call left", async () => {
+  it("is not even minted when the run was aborted before the call was sent", async () => {
     const world = createWorld();
     const first = await world.begun();
     const runId = await started(first);

@@ -4,7 +4,7 @@ import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import { createRunHistory } from "../../../src/runs/runner/run-history.ts";
 import { createMemoryStore } from "../../../src/runs/store/sqlite/open.ts";
 import type { LocalStore } from "../../../src/runs/store/store.ts";
-import { ended, finished, said, summary } from "../store/run-fixtures.ts";
+import { finishedSummary, finished, said, summary } from "../store/run-fixtures.ts";
 
 const which = { cluster: "prod", runbook: "emergency-seal" };
 const NEVER = new AbortController().signal;
@@ -25,7 +25,12 @@ describe("the history of runs", () => {
   it("returns the calls of a run with their times, how it ended, and who began it, newest run first", async () => {
     const store = createMemoryStore();
     const about = { runbook: "emergency-seal" };
-    await store.runs.append("old", 0, [started(), attempted("vault.seal-cluster", 5), finished()], ended(about));
+    await store.runs.append(
+      "old",
+      0,
+      [started(), attempted("vault.seal-cluster", 5), finished()],
+      finishedSummary(about),
+    );
     await store.runs.append("new", 0, [started(), said("looking")], summary({ ...about, startedAt: 20, drill: true }));
 
     expect(await listed(store)).toEqual([

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from "@jest/globals";
 import type { ClusterLocks } from "../../../src/runs/runner/ports.ts";
 import type { Store } from "../../../src/runs/store/store.ts";
-import { ended, finished, said, summary } from "./run-fixtures.ts";
+import { finishedSummary, finished, said, summary } from "./run-fixtures.ts";
 
 /** What every store's locks of clusters do; `open` gives an empty store, which the suite closes. */
 export function clusterLocksContract(open: () => Store | Promise<Store>): void {
@@ -60,19 +60,21 @@ export function clusterLocksContract(open: () => Store | Promise<Store>): void {
       await locks.acquire("staging", "R2", 100);
       await store.runs.append("R1", 1, [said("two")], summary());
       expect(await locks.list()).toHaveLength(2);
-      await store.runs.append("R1", 2, [finished()], ended());
+      await store.runs.append("R1", 2, [finished()], finishedSummary());
       expect(await locks.list()).toEqual([{ cluster: "staging", runId: "R2", since: 100 }]);
     });
 
     it("stay when a writer was too late to end their run", async () => {
       await store.runs.append("R1", 0, [said("one")], summary());
       await locks.acquire("prod", "R1", 100);
-      await expect(store.runs.append("R1", 0, [finished()], ended())).rejects.toThrow("has 1 events and not 0");
+      await expect(store.runs.append("R1", 0, [finished()], finishedSummary())).rejects.toThrow(
+        "has 1 events and not 0",
+      );
       expect(await locks.list()).toHaveLength(1);
     });
 
     it("are refused to a run that has ended, which would never give them back", async () => {
-      await store.runs.append("R1", 0, [said("one"), finished()], ended());
+      await store.runs.append("R1", 0, [said("one"), finished()], finishedSummary());
       await expect(locks.acquire("prod", "R1", 100)).rejects.toMatchObject({
         reason: "refused",
         message: "cannot take the lock of cluster prod for run R1: the run has ended; start another run",

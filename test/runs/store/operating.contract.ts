@@ -13,7 +13,7 @@ import { call } from "../../cli/captured-io.ts";
 import { ROLE } from "../../support/postgresql.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
 import { T0 } from "../engine/run-specification.ts";
-import { ended, finished, said, summary } from "./run-fixtures.ts";
+import { finishedSummary, finished, said, summary } from "./run-fixtures.ts";
 
 const env = { PASSWORD: ROLE.password };
 
@@ -102,7 +102,7 @@ export function operatingContract({ released, empty }: Stores): void {
   it("has in its backup all that a running server has just written", async () => {
     await using server = await open(source);
     const events = Array.from({ length: 250 }, (_, index) => said(`${index} \u0000 \ud83d ü '`));
-    await server.runs.append("R2", 0, [...events, finished()], ended());
+    await server.runs.append("R2", 0, [...events, finished()], finishedSummary());
     const target = await empty();
     await command(source, "backup", file);
     await command(target, "restore", file);
@@ -131,7 +131,7 @@ export function operatingContract({ released, empty }: Stores): void {
     expect(await expectReleasedContent(source)).toMatchObject(AT_GATE);
   });
 
-  it.each([0, 50, 30_000])("refuses a backup that ends after %i bytes, and changes nothing", async (bytes) => {
+  it.each([0, 50, 30_000])("refuses a backup that is truncated after %i bytes, and changes nothing", async (bytes) => {
     await command(source, "backup", file);
     await writeFile(file, (await readFile(file)).subarray(0, bytes));
     const refused = await command(source, "restore", file);
@@ -141,7 +141,7 @@ export function operatingContract({ released, empty }: Stores): void {
 
   it("prunes only on request, and previews it", async () => {
     await using store = await open(source);
-    for (const id of ["R2", "R3"]) await store.runs.append(id, 0, [finished()], ended());
+    for (const id of ["R2", "R3"]) await store.runs.append(id, 0, [finished()], finishedSummary());
     const left = async () => (await store.runs.list({ limit: 9 })).map(({ id }) => id);
     expect((await command(source, "prune")).code).toBe(2);
     expect((await command(source, "prune", "--older-than", "6m")).code).toBe(2);

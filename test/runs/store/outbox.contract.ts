@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from "@jest/globals";
 import { ConcurrencyError } from "../../../src/runs/engine/concurrency-error.ts";
 import type { Outbox, OutboxItem } from "../../../src/runs/runner/ports.ts";
 import type { Store } from "../../../src/runs/store/store.ts";
-import { ended, finished, said, summary } from "./run-fixtures.ts";
+import { finishedSummary, finished, said, summary } from "./run-fixtures.ts";
 import { alertGroup } from "./side-stores.contract.ts";
 
 const NOW = 1_700_000_000_000;
@@ -182,7 +182,7 @@ function runsContract(store: () => Store): void {
     const item = await onlyDue(store().outbox);
     expect(item).toMatchObject({ subject: "run:R1", changedAt: NOW + 7 });
     await store().outbox.settle(item);
-    await store().runs.append("R1", 2, [finished(NOW + 9)], ended());
+    await store().runs.append("R1", 2, [finished(NOW + 9)], finishedSummary());
     expect(await onlyDue(store().outbox)).toMatchObject({ subject: "run:R1", changedAt: NOW + 9 });
   });
 
@@ -235,14 +235,14 @@ function listenersContract(store: () => Store): void {
   it("notifies each of them, also one that listens twice, until that one unsubscribes", async () => {
     const notifications: string[] = [];
     const both = (): void => void notifications.push("both");
-    const ends = [store().outbox.watch(both), store().outbox.watch(both)];
+    const unsubscribes = [store().outbox.watch(both), store().outbox.watch(both)];
     await store().outbox.note("home:U1", NOW);
     expect(notifications.length).toBeGreaterThanOrEqual(2);
-    ends[0]?.();
+    unsubscribes[0]?.();
     notifications.length = 0;
     await store().outbox.note("home:U1", NOW);
     expect(notifications.length).toBeGreaterThanOrEqual(1);
-    ends[1]?.();
+    unsubscribes[1]?.();
     notifications.length = 0;
     await store().outbox.note("home:U1", NOW);
     expect(notifications).toEqual([]);

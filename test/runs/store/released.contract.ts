@@ -5,7 +5,7 @@ import { verifyExport } from "../../../src/runs/export/verify-export.ts";
 import { summarize } from "../../../src/runs/runner/timeline.ts";
 import { chainHash } from "../../../src/runs/store/chain.ts";
 import type { Store } from "../../../src/runs/store/store.ts";
-import { ended, finished, said, summary } from "./run-fixtures.ts";
+import { finishedSummary, finished, said, summary } from "./run-fixtures.ts";
 
 const T0 = 1_700_000_000_000;
 
@@ -69,7 +69,7 @@ export function releasedStoreContract(open: () => Store | Promise<Store>): void 
   });
 
   it("goes on with an open run, and begins others", async () => {
-    await store.runs.append("run-5", 6, [said("seen by the next version"), finished()], ended());
+    await store.runs.append("run-5", 6, [said("seen by the next version"), finished()], finishedSummary());
     await store.runs.append("run-7", 0, [said("new")], summary());
     expect(await store.runs.verify("run-5")).toBeUndefined();
     expect((await store.locks.list()).map(({ cluster }) => cluster)).toEqual(["staging"]);

@@ -28,6 +28,6 @@ export function summary(changes: Partial<RunSummary> = {}): RunSummary {
 }
 
 /** Makes the summary of a run that ended. */
-export function ended(changes: Partial<RunSummary> = {}): RunSummary {
+export function finishedSummary(changes: Partial<RunSummary> = {}): RunSummary {
   return summary({ state: "resolved", phase: "finished", finishedAt: 9, ...changes });
 }

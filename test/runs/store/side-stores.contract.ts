@@ -3,7 +3,7 @@ import { alertId } from "../../../src/alerting/records/read-alerts.ts";
 import type { AlertGroup, MergeGroups, SentMessage } from "../../../src/runs/runner/ports.ts";
 import type { Machine } from "../../../src/runs/store/holder.ts";
 import type { Store } from "../../../src/runs/store/store.ts";
-import { ended, finished, said, summary } from "./run-fixtures.ts";
+import { finishedSummary, finished, said, summary } from "./run-fixtures.ts";
 
 /** Makes an alert group as Alertmanager reported it at a time. */
 export function alertGroup(changes: Partial<AlertGroup> = {}): AlertGroup {
@@ -230,13 +230,13 @@ function pruningContract(store: () => Store): void {
 
   it("offers the runs that ended before the time, but not the newest of its runbook, cluster and result", async () => {
     const runs = {
-      old: ended(),
-      elsewhere: ended({ cluster: "staging" }),
-      other: ended({ runbook: "upgrade" }),
-      failed: ended({ state: "failed" }),
-      young: ended({ finishedAt: 50 }),
-      newest: ended({ finishedAt: 60 }),
-      drill: ended({ drill: true }),
+      old: finishedSummary(),
+      elsewhere: finishedSummary({ cluster: "staging" }),
+      other: finishedSummary({ runbook: "upgrade" }),
+      failed: finishedSummary({ state: "failed" }),
+      young: finishedSummary({ finishedAt: 50 }),
+      newest: finishedSummary({ finishedAt: 60 }),
+      drill: finishedSummary({ drill: true }),
     };
     for (const id of ["open", "open too"]) await store().runs.append(id, 0, [said("one")], summary());
     for (const [id, incoming] of Object.entries(runs)) await store().runs.append(id, 0, [finished()], incoming);
@@ -245,8 +245,8 @@ function pruningContract(store: () => Store): void {
 
   it("removes all of a finished run, and nothing of an open one or of another", async () => {
     const { runs, messages, outbox, pruning } = store();
-    await runs.append("R1", 0, [said("one"), finished()], ended());
-    await runs.append("R10", 0, [finished()], ended());
+    await runs.append("R1", 0, [said("one"), finished()], finishedSummary());
+    await runs.append("R10", 0, [finished()], finishedSummary());
     await runs.append("R2", 0, [said("one")], summary());
     for (const id of ["R1", "R10", "R2"])
       await messages.put({ key: `run:${id}/card`, channel: "C", ts: "1", digest: "" });

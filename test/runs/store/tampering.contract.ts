@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, it } from "@jest/globals";
 import * as fc from "fast-check";
 import type { RunStore } from "../../../src/runs/runner/ports.ts";
 import type { ChainEntry, ChainHead } from "../../../src/runs/store/chain.ts";
-import { ended, finished, said, summary } from "./run-fixtures.ts";
+import { finishedSummary, finished, said, summary } from "./run-fixtures.ts";
 
 const EVENTS = 12;
 
@@ -24,7 +24,7 @@ export function tamperingContract(open: () => Promise<Victim> | Victim, tries = 
   beforeEach(async () => {
     victim = await open();
     const events = Array.from({ length: EVENTS - 1 }, (_, index) => said(`sentence ${index + 1}`, 1000 + index));
-    await victim.runs.append("R1", 0, [...events, finished()], ended());
+    await victim.runs.append("R1", 0, [...events, finished()], finishedSummary());
     await victim.runs.append("R2", 0, [said("another run")], summary());
   });
   afterEach(async () => await victim.close());

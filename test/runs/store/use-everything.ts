@@ -1,6 +1,6 @@
 import type { RunFilter } from "../../../src/runs/runner/ports.ts";
 import type { Store } from "../../../src/runs/store/store.ts";
-import { ended, finished, said, summary } from "./run-fixtures.ts";
+import { finishedSummary, finished, said, summary } from "./run-fixtures.ts";
 import { alertGroup } from "./side-stores.contract.ts";
 
 /** The tables that only grow, unless runs are pruned. All others hold what is going on. */
@@ -54,7 +54,7 @@ async function use({
   timedLock,
 }: Store): Promise<void> {
   await runs.append("R1", 0, [said("one")], summary());
-  await runs.append("R1", 1, [finished()], ended());
+  await runs.append("R1", 1, [finished()], finishedSummary());
   await runs.read("R1");
   await runs.verify("R1");
   for (const filter of FILTERS) await runs.list({ ...filter, limit: 10 });

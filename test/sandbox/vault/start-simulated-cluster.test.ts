@@ -349,7 +349,7 @@ describe("faults", () => {
     expect(await members()).toBe(2);
   });
 
-  it("fails every request to a path until the fault is ended", async () => {
+  it("fails every request to a path until the fault is cleared", async () => {
     await using world = await start();
 
     world.cluster.failEvery("sys/leader", "500");

@@ -295,7 +295,7 @@ describe("uploading a file", () => {
     expect(countCalls(world.slack.calls(), "auth.test")).toBe(4);
   });
 
-  it("uploads it once more, and no oftener, when nobody knows how it ended", async () => {
+  it("retries the upload exactly once when its outcome is unknown", async () => {
     await using world = await openAttachments();
     for (let time = 0; time < 9; time++) world.slack.failNext(upload("completeUploadExternal"), "after-effect");
     await world.settle(withFile);
@@ -309,13 +309,13 @@ describe("uploading a file", () => {
     const [stored] = [...world.messages.all.values()];
     if (stored === undefined) throw new Error("nothing was stored");
     world.messages.all.set(stored.key, { ...stored, ts: undefined, digest: "begun" });
-    // Nor oftener, when that ends unclear too.
+    // No further retry if that outcome is unknown too.
     for (let time = 0; time < 9; time++) world.slack.failNext(upload("completeUploadExternal"), "after-effect");
     await world.settle(withFile, world.another());
     expect(world.slack.files()).toHaveLength(2);
   });
 
-  it("uploads it once more when nobody knows how it ended and Slack was away after that", async () => {
+  it("retries the upload when its outcome is unknown and Slack was unavailable afterwards", async () => {
     await using world = await openAttachments();
     world.slack.failNext(upload("completeUploadExternal"), { status: 503 });
     await world.attachments.resolve(withFile, world.location);

@@ -36,7 +36,7 @@ export type Press = AsyncDisposable & {
   publisher: Publisher;
   /** Makes another publisher over the same stores; it is not started. */
   readonly another: (change?: Partial<PublisherOptions>) => Publisher;
-  /** Ends the publisher and starts another. */
+  /** Stops the publisher and starts another. */
   readonly restart: () => Promise<void>;
   readonly idle: () => Promise<void>;
   readonly alert: (group: AlertGroup) => Promise<void>;

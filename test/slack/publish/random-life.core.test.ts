@@ -140,7 +140,7 @@ async function live(world: Press, moves: readonly Move[], both: ReturnType<typeo
     if (each.type === "crash") both.living[each.which]?.process.kill();
     if (each.type === "stop") {
       const { process, publisher } = both.living[each.which] ?? {};
-      // It may die before it has ended.
+      // It may die before it has stopped.
       if (process?.isDead() === false) void publisher?.stop();
       both.follow(each.which);
     }

@@ -218,7 +218,7 @@ describe("an alert's card", () => {
     expect(await card({ ...both, alerts: [fresh], receivedAt: T0 + 3000 })).toMatch(/^Firing/u);
   });
 
-  it("is calm for the severity info: no alarm, no mention, and no reply when it ends", () => {
+  it("is calm for the severity info: no alarm, no mention, and no reply when it resolves", () => {
     const info = onNode("a", { severity: "info" });
     const firing = textOf(alertCard({ ...CARD, group: alertGroup("firing", { alerts: [info] }) }));
     expect(firing).toContain("not urgent");

@@ -8,7 +8,7 @@ import { byKey, openWorld } from "../world.ts";
 
 const EVENT: ReceiverEvent = { body: {}, ack: async () => await Promise.resolve() };
 
-/** An app of which each event ends when it is told to. */
+/** An app that finishes each event only when the test releases it. */
 function slowApp() {
   const { promise, resolve, reject } = Promise.withResolvers<void>();
   // Nothing but this is used of an app.

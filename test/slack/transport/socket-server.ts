@@ -7,7 +7,7 @@ import { WebSocketServer, type WebSocket } from "ws";
 export type Opening =
   | { readonly status: number; readonly body?: string }
   | { readonly answer: unknown }
-  /** Takes the call, and ends the connection while it is being made. */
+  /** Accepts the call, and closes the connection while it is being made. */
   | { readonly upgrade: "cut" | "refuse" };
 
 /** SocketServer is Slack's side of Socket Mode, bare: it does what a test says and nothing else. */

@@ -133,7 +133,7 @@ describe("the connections of socket mode", () => {
     expect(fewest).toBe(1);
   });
 
-  it("are renewed at once, but not in a circle when slack ends each as soon as it is made", async () => {
+  it("are renewed at once, but not in a loop when slack closes each as soon as it is made", async () => {
     await using line = await openLine();
     for (let round = 1; round <= 5; round++) {
       line.server.open()[0]?.close(1000);

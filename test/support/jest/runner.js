@@ -10,7 +10,10 @@ import { tierOf } from "../tiers.ts";
 const ALONE =
   /\/test\/(?:runbooks\/drills\/high-latency|troubles\/healthy|package\/installed|exporter\/faults|acceptance\/slack-rolling-restart)/u;
 
-/** Jest's own runner, with fewer workers for real servers. Who ends a run that hangs is told which files were still running. */
+/**
+ * Jest's own runner, with fewer workers for real servers. If a run that hangs is interrupted, it prints which files
+ * were still running.
+ */
 // oxlint-disable-next-line no-default-export -- Jest takes the default export
 export default class Runner extends TestRunner {
   /** Start times by path. */

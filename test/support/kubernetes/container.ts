@@ -117,7 +117,7 @@ async function runOnce(running: Running): Promise<void> {
   report({ type: "Normal", reason: "Started", message: `Started container ${spec.name}` });
   const exited = new AbortController();
   const probing = probe(running, attempt, exited.signal);
-  const how = await node.ended();
+  const how = await node.exited();
   exited.abort();
   state.isReady = false;
   attempt.exit = { code: exitCodeOf(how), at: new Date(), logTo: (await node.log()).length };

@@ -32,7 +32,7 @@ export type PodsOptions = ChartValues & {
   readonly playsSelfHealers?: boolean;
 };
 
-/** A real cluster's nodes as the pods of a StatefulSet. Disposal ends their processes. */
+/** A real cluster's nodes as the pods of a StatefulSet. Disposal stops their processes. */
 export type Pods = AsyncDisposable & {
   readonly namespace: string;
   readonly statefulSet: string;
@@ -134,22 +134,22 @@ function runControllers(
   release: Release,
   controllers: readonly ((snapshot: Snapshot) => Promise<void>)[],
 ): AsyncDisposable {
-  const ended = new AbortController();
+  const stopping = new AbortController();
   let fault: Error | undefined;
   const note = (error: unknown): undefined => {
     if ([400, 422].includes(kubernetesStatusOf(error) ?? 0)) fault ??= error as Error;
   };
   const run = async (): Promise<void> => {
-    while (!ended.signal.aborted) {
+    while (!stopping.signal.aborted) {
       const snapshot = await readSnapshot(release).catch(note);
       if (snapshot !== undefined) for (const controller of controllers) await controller(snapshot).catch(note);
-      await pause(ROUND_MS, ended.signal);
+      await pause(ROUND_MS, stopping.signal);
     }
   };
   const running = run();
   return {
     [Symbol.asyncDispose]: async () => {
-      ended.abort();
+      stopping.abort();
       await running;
       if (fault !== undefined) throw fault;
     },

@@ -76,7 +76,7 @@ function after(states: readonly (readonly Pod[])[], expectation: Expectation = {
 }
 
 describe("the roster of pods", () => {
-  it("keeps the node of a StatefulSet's pod that is deleted, has ended or has no address", () => {
+  it("keeps the node of a StatefulSet's pod that is deleted, has terminated or has no address", () => {
     const troubled = [
       { ...member(1), hasEnded: true },
       { ...member(2), ip: undefined },

@@ -92,7 +92,7 @@ describe("a polled discovery", () => {
     expect(time.pending()).toBe(0);
   });
 
-  it("ends the signal of a look that is under way when it is stopped", async () => {
+  it("aborts a running poll when it is stopped", async () => {
     const { world } = manualWorld();
     const signals: AbortSignal[] = [];
     const poll = async (signal: AbortSignal): Promise<never> => {

@@ -112,7 +112,7 @@ describe("renewing", () => {
     ]);
   });
 
-  it("does not happen for a token that cannot be renewed: the next one is there before it ends", async () => {
+  it("does not happen for a token that cannot be renewed: the next one is there before it expires", async () => {
     const { token, world, time } = begin();
     world.renewable = false;
     await token.read();

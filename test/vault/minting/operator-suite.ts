@@ -313,7 +313,7 @@ export function operatorSuite(product: ServerProduct): void {
     for (const node of world.bao.nodes) await dead(world, token, node.name);
   });
 
-  it("ends by itself when the node that minted it is frozen, and the step does not wait for it", async () => {
+  it("expires by itself when the node that minted it is frozen, and the step does not wait for it", async () => {
     const session = await world.cluster.operator.open({ ...CALL, ttlMs: 12_000 }, {});
     const token = minted(world);
     const [active, ...others] = await inOrder(world);
@@ -329,7 +329,7 @@ export function operatorSuite(product: ServerProduct): void {
     }
   });
 
-  it("ends by itself when there is no majority to revoke it, and says until when it may live", async () => {
+  it("expires by itself when there is no quorum to revoke it, and says until when it may live", async () => {
     const session = await world.cluster.operator.open({ ...CALL, ttlMs: 12_000 }, {});
     const token = minted(world);
     const [active, other, last] = await inOrder(world);

@@ -15,7 +15,7 @@ async function start(heading: string, vendor: Vendor, changes: Parameters<typeof
   provider.allow(`${world.app.address}/sign-in/callback`);
   const owned = stack.move();
   return {
-    /** The page on which a new visitor ends, and what was logged and asked of the provider meanwhile. */
+    /** The page on which a new visitor lands, and what was logged and requested from the provider meanwhile. */
     signIn: async (now: Partial<Vendor> = {}) => {
       Object.assign(provider, { vendor: { ...vendor, ...now }, paths: [] });
       const before = world.log().length;

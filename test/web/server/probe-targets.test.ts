@@ -93,7 +93,7 @@ describe("an HTTP probe", () => {
     });
   });
 
-  it("fails when its signal ends, before and while it waits: then nothing is known of the target", async () => {
+  it("fails when its signal aborts, before and while it waits: then nothing is known of the target", async () => {
     const [unresponsive] = faults;
     await using server = await (unresponsive as (typeof faults)[number]).start();
     const probes = probesOf(server.address);

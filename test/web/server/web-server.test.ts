@@ -158,7 +158,7 @@ describeWith(["openssl"], "a server with TLS", () => {
     },
   );
 
-  it("ends in order, though clients keep their connections", async () => {
+  it("shuts down cleanly, though clients keep their connections", async () => {
     const { url } = await start(TLS);
     const { hostname, port } = new URL(url);
     const socket = connect({ host: hostname, port: Number(port), ca: await readFile(ca.cert) });

@@ -30,7 +30,7 @@ export const SLOW = {
 const STORM = {
   /** Queued revocations. An idle cluster has none, and the workers handle a few hundred per second. */
   queue: 1000,
-  /** Leases created or ended per second. This is 180 000 per hour, and Vault itself warns at 256 000 leases. */
+  /** Leases created or removed per second. This is 180 000 per hour, and Vault itself warns at 256 000 leases. */
   perSecond: 50,
 } as const;
 

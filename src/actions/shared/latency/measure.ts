@@ -26,8 +26,8 @@ import {
  */
 const WINDOW_MS = 4500;
 /**
- * A round of our own requests starts every `ROUND_MS` for `ROUNDS_MS`, so that the last one ends or times out within
- * the step's time.
+ * A round of our own requests starts every `ROUND_MS` for `ROUNDS_MS`, so that the last one finishes or times out
+ * within the step's time.
  */
 const ROUND_MS = 500;
 const ROUNDS_MS = 3000;

@@ -43,7 +43,7 @@ export async function createLocalServer(machine: Machine, { user, clock, logger 
   const log = createServerLog(secretsOf(machine), LOCAL_NAMES, logger);
   const tokenFree = createVaultTransport({ node, tokens: {}, dispatcher });
   let running: Sandboxed | undefined;
-  let hasEnded = false;
+  let hasExited = false;
   return {
     program: machine.program,
     sealTypes: machine.sealFile?.types ?? [],
@@ -54,9 +54,9 @@ export async function createLocalServer(machine: Machine, { user, clock, logger 
       await running?.kill();
       await rm(socket, { force: true });
       log.restart();
-      hasEnded = false;
+      hasExited = false;
       running = startSandbox({ ...sandboxOf(machine, { path, relay, seal }), onLine: log.read });
-      void running.ended.then(() => (hasEnded = true));
+      void running.exited.then(() => (hasExited = true));
     },
     connect: (tokens, namespace) =>
       tokens === undefined ? tokenFree : createVaultTransport({ node, tokens, namespace, dispatcher }),
@@ -66,7 +66,7 @@ export async function createLocalServer(machine: Machine, { user, clock, logger 
       await snapshot.truncate();
     },
     howToUnseal: `on ${hostname()}, as ${user}, run: ${unsealCommand(machine, socket)}`,
-    observe: () => ({ ...log.observe(), hasEnded, refused: relay.refused(), isDiskFull: isFull(machine.directory) }),
+    observe: () => ({ ...log.observe(), hasExited, refused: relay.refused(), isDiskFull: isFull(machine.directory) }),
     destroy: async () => {
       await running?.kill();
       await dispatcher.destroy();

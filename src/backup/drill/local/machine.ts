@@ -90,7 +90,7 @@ async function readVersion(bwrap: string, path: string): Promise<Machine["progra
   const onLine = (line: string): void => void lines.push(line);
   const sandboxed = startSandbox({ bwrap, program: path, args: ["version"], onLine });
   const timer = setTimeout(() => void sandboxed.kill(), VERSION_MS);
-  await sandboxed.ended;
+  await sandboxed.exited;
   clearTimeout(timer);
   const said = lines.join("\n");
   const program = programOf(said);

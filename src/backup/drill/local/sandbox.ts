@@ -24,8 +24,8 @@ export type Sandbox = {
 };
 
 export type Sandboxed = {
-  /** Resolves when every process in the sandbox has ended. */
-  readonly ended: Promise<void>;
+  /** Resolves when every process in the sandbox has exited. */
+  readonly exited: Promise<void>;
   readonly kill: () => Promise<void>;
 };
 
@@ -48,7 +48,7 @@ const DEVICES = ["/dev/null", "/dev/random", "/dev/urandom"];
 
 /**
  * Process 1 of the sandbox: when it exits, the kernel kills all the others. It exits with the program, and when its
- * standard input closes, which happens however sealwatch ends. It decides nothing: the relay outside does.
+ * standard input closes, which happens however sealwatch exits. It decides nothing: the relay outside does.
  */
 const SUPERVISOR = `
 const { once } = require("node:events");
@@ -87,26 +87,26 @@ export function startSandbox(sandbox: Sandbox): Sandboxed {
   };
   // Before the listener that removes the server's directory.
   process.prependOnceListener("exit", stop);
-  const ended = new Promise<void>((resolve) => child.once("close", () => resolve())).finally(() =>
+  const exited = new Promise<void>((resolve) => child.once("close", () => resolve())).finally(() =>
     process.off("exit", stop),
   );
   return {
-    ended,
+    exited,
     kill: async () => {
       stop();
-      await ended;
+      await exited;
     },
   };
 }
 
 /** Killing bubblewrap alone is not enough: a child that it has only just forked would wait for it for ever. */
 function killGroup({ pid, exitCode, signalCode }: ChildProcess): void {
-  // Once bubblewrap has ended, its id may belong to another process.
+  // Once bubblewrap has exited, its id may belong to another process.
   if (pid === undefined || exitCode !== null || signalCode !== null) return;
   try {
     process.kill(-pid, "SIGKILL");
   } catch {
-    // The group has ended.
+    // The group has exited.
   }
 }
 

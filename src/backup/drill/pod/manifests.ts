@@ -27,7 +27,7 @@ const APP_LABEL = "app.kubernetes.io/name";
 const DRILL_LABEL = "app.kubernetes.io/instance";
 const ROLE_LABEL = "app.kubernetes.io/component";
 
-/** Limits the witness' life, in case sealwatch ends before the proof does. */
+/** Limits the witness' life, in case sealwatch exits before the proof is complete. */
 const WITNESS_SECONDS = 900;
 
 /** The name of the drill that made this object; undefined if no drill did. */

@@ -22,18 +22,18 @@ type Following = {
 /** Feeds `log` from the Pod's log until the signal aborts. */
 export function followPodLog(log: ServerLog, following: Following): PodLog {
   let startsToCome = 0;
-  let hasEnded = false;
+  let hasExited = false;
   void follow(following, (line) => {
     if (line === MARKS.started) {
       startsToCome -= 1;
-      hasEnded = false;
+      hasExited = false;
       log.restart();
-    } else if (line === MARKS.ended) hasEnded = true;
+    } else if (line === MARKS.ended) hasExited = true;
     else log.read(line);
   });
   return {
     expectStart: () => (startsToCome += 1),
-    observe: () => ({ ...log.observe(), hasEnded, ...(startsToCome > 0 && { hasEnded: false, trouble: undefined }) }),
+    observe: () => ({ ...log.observe(), hasExited, ...(startsToCome > 0 && { hasExited: false, trouble: undefined }) }),
   };
 }
 

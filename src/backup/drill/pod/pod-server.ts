@@ -112,7 +112,7 @@ async function launch(site: Site, { snapshot, life, remove }: Held, options: Opt
   };
 }
 
-/** The file loses its name at once, so it goes however sealwatch ends. */
+/** The file is unlinked at once, so it disappears however sealwatch exits. */
 async function openSnapshotFile({ directory, blueprint }: Site): Promise<FileHandle> {
   const path = join(directory, `${blueprint.name}.snap`);
   const file = await open(path, "ax+", 0o600).catch(cannotKeep(directory));

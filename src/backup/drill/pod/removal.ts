@@ -48,8 +48,8 @@ async function removePolicies(namespace: DrillNamespace, drill: string, signal: 
 }
 
 /**
- * Removes what killed drills have left. A copy that runs is left alone: its drill may live, and otherwise it ends by
- * itself. A leftover on a lost host keeps its policy, and does not hold up this drill.
+ * Removes what killed drills have left. A copy that runs is left alone: its drill may still be running, and otherwise
+ * it exits by itself. A leftover on a lost host keeps its policy, and does not hold up this drill.
  */
 export async function removeLeftovers(namespace: DrillNamespace, { clock, timers }: Time, signal: AbortSignal) {
   const [policies, pods] = await Promise.all([namespace.policies(signal), namespace.pods(signal)]);

@@ -18,14 +18,14 @@ export const WITNESS_PORTS = { open: 8210, closed: 8220 };
 /** The supervisor's lines in the log. */
 export const MARKS = { started: "sealwatch: the server starts", ended: "sealwatch: the server has ended" };
 
-/** The copy ends one to two of these after sealwatch's last heartbeat. An API server may be away for a minute. */
+/** The copy exits one to two of these after sealwatch's last heartbeat. An API server may be unavailable for a minute. */
 const WATCHDOG_SECONDS = 90;
 
 const PROGRAM = '"$(command -v bao || command -v vault)"';
 
 /**
- * Starts a server for each line that comes through the pipe, and ends the container when the heartbeat stops. A transit
- * seal would take the key holders' address for its own.
+ * Starts a server for each line that comes through the pipe, and stops the container when the heartbeat stops. A
+ * transit seal would take the key holders' address for its own.
  */
 export const SUPERVISOR = `cd ${SCRATCH} && mkdir data && mkfifo start || exit 1
 unset VAULT_ADDR BAO_ADDR
@@ -73,7 +73,7 @@ type Launch = {
   readonly pluginDirectory: string | undefined;
 };
 
-/** Kills the server that runs. The pipe takes the line only when that one has ended. */
+/** Kills the server that runs. The pipe takes the line only when that one has exited. */
 export function restart({ program, seal, pluginDirectory }: Launch): readonly string[] {
   const options = seal === "auto" ? `-config=server.hcl -config=${SEAL_PATH}` : "-config=server.hcl";
   const config = `

@@ -10,7 +10,7 @@ type Watched = {
   /** As it was made. The copy's Pod has its name. */
   readonly policy: V1NetworkPolicy;
   readonly timers: Timers;
-  /** Ends the watch. */
+  /** Stops the watch. */
   readonly signal: AbortSignal;
 };
 

@@ -30,7 +30,7 @@ function evaluateAnonymousAccess({ nodes }: ClusterExam): readonly Verdict[] {
   return [warning(`${names} shows mounts, policies and counts without a token (unauthenticated_metrics_access)`, fix)];
 }
 
-/** A request that ends in one of these was neither served nor refused. */
+/** A request that fails with one of these was neither served nor refused. */
 const NO_RESPONSE_REASONS: readonly FailureReason[] = [
   "timeout",
   "unreachable",

@@ -142,13 +142,13 @@ function hasAnyToken({ operatorToken, token, auth }: ClusterExam["config"]): boo
 type TrialVerdict = { readonly action: string; readonly cause: string; readonly verdict: Verdict };
 
 function evaluateTrial({ action, end }: OperatorTrial): readonly TrialVerdict[] {
-  const ended = valueOf(end);
-  if (ended?.revoked === "verified") return [];
+  const result = valueOf(end);
+  if (result?.revoked === "verified") return [];
   const failure = failureOf(end);
   const verdict =
     failure === undefined
       ? problem(
-          `${action}: ${ended?.text}`,
+          `${action}: ${result?.text}`,
           "if that was denied, `sealwatch policy operator` prints the policy that the login needs",
         )
       : evaluateMinting(action, failure);

@@ -2,7 +2,7 @@ import { z } from "zod";
 import type { TimedLock } from "../../../lib/timed-lock.ts";
 import type { ClusterLocks, Holders } from "../../runner/ports.ts";
 import { holderLives, type Machine } from "../holder.ts";
-import { lockOfEndedRun } from "../store.ts";
+import { finishedRunLockError } from "../store.ts";
 import type { Database } from "./database.ts";
 
 const Holder = z.object({ runId: z.string(), since: z.coerce.number() });
@@ -25,7 +25,7 @@ export function createPostgresLocks(database: Database): ClusterLocks {
     async acquire(cluster, runId, at) {
       const queryOptions = { what: `take the lock of cluster ${cluster}`, again: "once" } as const;
       const [row] = await database.execute(queryOptions, { text: ACQUIRE, values: [cluster, runId, at] });
-      if (row === undefined) throw lockOfEndedRun(cluster, runId);
+      if (row === undefined) throw finishedRunLockError(cluster, runId);
       return Holder.parse(row);
     },
     async release(cluster, runId) {

@@ -6,7 +6,7 @@ import { openDatabase, type Database } from "./database.ts";
 const PUT = "INSERT INTO sealwatch.records (key, value) VALUES ($1, $2) ON CONFLICT (key) DO UPDATE SET value = $2";
 const LIST = "SELECT key, value FROM sealwatch.records WHERE key >= $1 AND key < $2 ORDER BY key";
 
-/** Ends the move that migration 6 began. */
+/** Completes the move that migration 6 began. */
 const DROP_MIRRORED = `
   DELETE FROM sealwatch.messages WHERE channel = '' AND sealwatch.is_record(key) AND NOT sealwatch.has_older_replica()`;
 

@@ -2,7 +2,7 @@ import { z } from "zod";
 import type { TimedLock } from "../../../lib/timed-lock.ts";
 import type { ClusterLocks, Holders } from "../../runner/ports.ts";
 import { holderLives, type Machine } from "../holder.ts";
-import { lockOfEndedRun } from "../store.ts";
+import { finishedRunLockError } from "../store.ts";
 import { attempt, transact, type Database } from "./database.ts";
 
 const Holder = z.object({ runId: z.string(), since: z.number() });
@@ -22,7 +22,7 @@ export function createSqliteLocks(database: Database): ClusterLocks {
   return {
     async acquire(cluster, runId, at) {
       return transact(database, `take the lock of cluster ${cluster}`, () => {
-        if (hasEnded.get(runId) !== undefined) throw lockOfEndedRun(cluster, runId);
+        if (hasEnded.get(runId) !== undefined) throw finishedRunLockError(cluster, runId);
         return Holder.parse(take.get({ cluster, runId, since: at }));
       });
     },

@@ -7,7 +7,7 @@ export const MONITOR_ROUTES: readonly Route[] = [
 const REFUSED =
   'failed to revoke entry: resp: (*logical.Response)(nil) err: failed to connect to `user=vault database=orders`: 192.0.2.5:5432 (db.example): failed SASL auth: FATAL: password authentication failed for user "vault" (SQLSTATE 28P01)';
 
-/** A real server keeps the stream open; this one ends it after what it would log in a few seconds. */
+/** A real server keeps the stream open; this one closes it after what it would log in a few seconds. */
 function handleLog({ state, now }: RouteContext): SimulatedResponse {
   const lines = (state.system.backend === "refuses" ? ["a1", "b2"] : []).map((lease) => ({
     "@level": "error",

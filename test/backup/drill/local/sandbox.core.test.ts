@@ -13,7 +13,7 @@ async function inSandbox(script: string, more: Partial<Sandbox> = {}): Promise<s
   const lines: string[] = [];
   const onLine = (line: string): void => void lines.push(line);
   const program = { program: process.execPath, args: ["--eval", script] };
-  await startSandbox({ bwrap: requireBinary("bwrap"), ...program, onLine, ...more }).ended;
+  await startSandbox({ bwrap: requireBinary("bwrap"), ...program, onLine, ...more }).exited;
   return lines.join("\n");
 }
 
@@ -61,12 +61,12 @@ describeWith(["bwrap"], "the sandbox of a scratch server", () => {
     expect(said).toBe("GIVEN,PWD 1");
   });
 
-  it("ends even if it is killed before it has started", async () => {
+  it("exits even if it is killed before it has started", async () => {
     const sandbox = { program: process.execPath, args: ["--eval", "setInterval(() => {}, 1000)"], onLine: () => {} };
     await expect(startSandbox({ bwrap: requireBinary("bwrap"), ...sandbox }).kill()).resolves.toBeUndefined();
   });
 
-  it("ends bubblewrap's child too, if it is killed while that child still waits for its parent", async () => {
+  it("stops bubblewrap's child too, if it is killed while that child still waits for its parent", async () => {
     await using directory = await temporaryDirectory();
     // The real one passes this moment too quickly to aim at.
     const bwrap = join(directory.path, "bwrap");

@@ -129,7 +129,7 @@ describe("a restore drill in a Pod", () => {
       await applied;
     });
 
-    it("ends the copy when another policy opens its egress while it waits for key shares", async () => {
+    it("stops the copy when another policy opens its egress while it waits for key shares", async () => {
       const open = { metadata: { name: "open" }, spec: { podSelector: {}, egress: [{}] } };
       const atPrompt = async (): Promise<void> => {
         await site.api.admin("POST", POLICIES, open);
@@ -166,7 +166,7 @@ describe("a restore drill in a Pod", () => {
       }
     });
 
-    it("ends the copy after sealwatch is killed, and the next drill removes the rest", async () => {
+    it("stops the copy after sealwatch is killed, and the next drill removes the rest", async () => {
       const config = join(source.directory, "sealwatch.yaml");
       const clusters = [{ ...source.settings, restoreDrill: await site.settingsFor(source) }];
       await writeFile(config, stringify({ store: { path: join(source.directory, "none.db") }, clusters }));
@@ -179,8 +179,8 @@ describe("a restore drill in a Pod", () => {
       program.kill("SIGKILL");
       await once(program, "close");
 
-      const hasEnded = async () => site.kubelet.running().length === 0 || undefined;
-      await waitFor("the end of the copy", hasEnded, { timeoutMs: 200_000, everyMs: 1000 });
+      const hasExited = async () => site.kubelet.running().length === 0 || undefined;
+      await waitFor("the end of the copy", hasExited, { timeoutMs: 200_000, everyMs: 1000 });
       // The copy's Pod, its policy and that of the witness.
       expect(await site.objects()).toHaveLength(3);
       expect(await readdir(source.scratch)).toEqual([]);

@@ -15,7 +15,7 @@ const SCRIPTS = {
 
 const children: ChildProcess[] = [];
 
-/** Ends, after each test of a file, the children that it started. */
+/** Stops, after each test of a file, the children that it started. */
 export function endChildrenAfterEach(): void {
   afterEach(() => {
     for (const child of children.splice(0)) child.kill("SIGKILL");
@@ -25,12 +25,12 @@ export function endChildrenAfterEach(): void {
 /** A child process that responds line by line. */
 export type Child = {
   readonly process: ChildProcess;
-  /** Its next line; undefined when it has ended. */
+  /** Its next line; undefined when it has exited. */
   readonly next: () => Promise<string | undefined>;
   readonly send: (line: string | number) => void;
-  /** Ends its input and waits for its end. */
+  /** Closes its input and waits for it to exit. */
   readonly end: () => Promise<void>;
-  /** Ends it with SIGKILL and waits for its end. */
+  /** Kills it with SIGKILL and waits for it to exit. */
   readonly kill: () => Promise<void>;
 };
 

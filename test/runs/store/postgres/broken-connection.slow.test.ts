@@ -3,7 +3,7 @@ import type { Timers } from "../../../../src/lib/clock.ts";
 import { ConcurrencyError } from "../../../../src/runs/engine/concurrency-error.ts";
 import type { Store } from "../../../../src/runs/store/store.ts";
 import { describeWith } from "../../../support/real.ts";
-import { ended, finished, said, summary } from "../run-fixtures.ts";
+import { finishedSummary, finished, said, summary } from "../run-fixtures.ts";
 import { startCuttingProxy, type Cut, type CuttingProxy } from "./cutting-proxy.ts";
 import { testServer } from "./test-database.ts";
 
@@ -50,7 +50,7 @@ describeWith(["postgresql"], "a connection to PostgreSQL that breaks", () => {
     if (of === "late") await proxy.deliver();
     expect(await texts()).toEqual(["one", "two", "three"]);
     expect(await other.runs.verify("R1")).toBeUndefined();
-    await store.runs.append("R1", 3, [finished()], ended());
+    await store.runs.append("R1", 3, [finished()], finishedSummary());
   });
 
   it("lets whoever was first meanwhile win, and says so", async () => {
@@ -79,7 +79,7 @@ describeWith(["postgresql"], "a connection to PostgreSQL that breaks", () => {
   it("keeps the lock of a run away from it that ended, although nobody heard of its end", async () => {
     await store.locks.acquire("prod", "R1", 5);
     proxy.cut({ ...APPEND, of: "answer" });
-    await store.runs.append("R1", 1, [finished()], ended());
+    await store.runs.append("R1", 1, [finished()], finishedSummary());
     expect(await other.locks.list()).toEqual([]);
   });
 

@@ -7,7 +7,7 @@ import { readMigrations } from "../../../../src/runs/store/read-migrations.ts";
 import { columnsOf, SUMMARY_COLUMNS } from "../../../../src/runs/store/rows.ts";
 import { describeWith } from "../../../support/real.ts";
 import { onlyDue } from "../outbox.contract.ts";
-import { ended, finished, said, summary } from "../run-fixtures.ts";
+import { finishedSummary, finished, said, summary } from "../run-fixtures.ts";
 import { alertGroup } from "../side-stores.contract.ts";
 import { optionsFor, testServer } from "./test-database.ts";
 
@@ -16,7 +16,7 @@ const MIGRATIONS = new URL("../../../../src/runs/store/postgres/migrations/", im
 /** Calls the function `append` as the version of schema 1 does, which does not say when. */
 async function appendAsBefore(database: Database, runId: string, closes = false): Promise<void> {
   const event = closes ? finished() : said("one");
-  const columns = columnsOf(closes ? ended() : summary());
+  const columns = columnsOf(closes ? finishedSummary() : summary());
   const summed = SUMMARY_COLUMNS.map((column) => columns[column]);
   const values = [runId, 0, randomUUID(), "before", [writeEvent(event)], closes, ...summed];
   const placeholders = values.map((_, index) => `$${index + 1}`).join(", ");

@@ -9,7 +9,7 @@ import { fetchVersion } from "../../../../src/runs/store/postgres/open.ts";
 import { ROLE } from "../../../support/postgresql.ts";
 import { describeWith } from "../../../support/real.ts";
 import { onlyDue } from "../outbox.contract.ts";
-import { ended, finished, said, summary } from "../run-fixtures.ts";
+import { finishedSummary, finished, said, summary } from "../run-fixtures.ts";
 import { alertGroup } from "../side-stores.contract.ts";
 import { optionsFor, testServer } from "./test-database.ts";
 
@@ -24,7 +24,7 @@ describeWith(["postgresql"], "opening a PostgreSQL store", () => {
   it("has everything again after it was closed and opened", async () => {
     const database = await emptyDatabase();
     const before = await open({ database });
-    await before.runs.append("R1", 0, [said("one"), finished()], ended());
+    await before.runs.append("R1", 0, [said("one"), finished()], finishedSummary());
     const events = await before.runs.read("R1");
     await before.alerts.put(alertGroup());
     await before.messages.put({ key: "run:R1/card", channel: "C1", ts: "1.1", digest: "d" });
@@ -39,7 +39,9 @@ describeWith(["postgresql"], "opening a PostgreSQL store", () => {
 
     const after = await open({ database });
     expect(await after.runs.read("R1")).toEqual(events);
-    expect(await after.runs.list({ open: false, limit: 1 })).toEqual([{ id: "R1", version: 2, summary: ended() }]);
+    expect(await after.runs.list({ open: false, limit: 1 })).toEqual([
+      { id: "R1", version: 2, summary: finishedSummary() },
+    ]);
     expect(await after.alerts.list()).toEqual([alertGroup()]);
     expect(await after.messages.list("run:R1/")).toHaveLength(1);
     expect(await after.holders.isAlive("elsewhere:7:abc", 0)).toBe(true);

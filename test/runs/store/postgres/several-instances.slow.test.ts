@@ -4,7 +4,7 @@ import { silentLogger } from "../../../../src/lib/logger.ts";
 import { ConcurrencyError } from "../../../../src/runs/engine/concurrency-error.ts";
 import type { Store } from "../../../../src/runs/store/store.ts";
 import { describeWith } from "../../../support/real.ts";
-import { ended, finished, said, summary } from "../run-fixtures.ts";
+import { finishedSummary, finished, said, summary } from "../run-fixtures.ts";
 import { startCuttingProxy } from "./cutting-proxy.ts";
 import { testServer } from "./test-database.ts";
 
@@ -66,7 +66,7 @@ describeWith(["postgresql"], "two instances on one PostgreSQL", () => {
       await left.runs.append(runId, 0, [said("one")], summary());
       await Promise.allSettled([
         left.locks.acquire("prod", runId, 1),
-        right.runs.append(runId, 1, [finished()], ended()),
+        right.runs.append(runId, 1, [finished()], finishedSummary()),
       ]);
       expect(await left.locks.list()).toEqual([]);
     }

@@ -3,7 +3,7 @@ import { waitFor } from "../../../../src/demo/wait-for.ts";
 import type { Timers } from "../../../../src/lib/clock.ts";
 import type { RunStore } from "../../../../src/runs/runner/ports.ts";
 import { describeWith } from "../../../support/real.ts";
-import { ended, finished, said, summary } from "../run-fixtures.ts";
+import { finishedSummary, finished, said, summary } from "../run-fixtures.ts";
 import { alertGroup } from "../side-stores.contract.ts";
 import { testServer } from "./test-database.ts";
 
@@ -75,7 +75,7 @@ describeWith(["postgresql"], "watching runs in PostgreSQL", () => {
     await waitFor("the loss of the connection", async () => (held() > 0 ? true : undefined));
     watch.told.length = 0;
 
-    await right.runs.append("ended", 0, [said("one"), finished()], ended());
+    await right.runs.append("ended", 0, [said("one"), finished()], finishedSummary());
     await right.runs.append("open", 0, [said("one")], summary());
     expect(watch.told).toEqual([]);
     fire();
@@ -122,7 +122,7 @@ describeWith(["postgresql"], "watching runs in PostgreSQL", () => {
     const watch = collect(left.runs);
     await right.runs.append("here", 0, [said("one")], summary());
     await watch.saw("here");
-    await right.runs.append("a b  c", 0, [said("one"), finished()], ended());
+    await right.runs.append("a b  c", 0, [said("one"), finished()], finishedSummary());
     await watch.saw("a b  c");
     await left.close();
     await right.close();

@@ -4,7 +4,7 @@ import { describe, expect, it } from "@jest/globals";
 import { replay } from "../../../../src/runs/engine/evolve.ts";
 import { summarize } from "../../../../src/runs/runner/timeline.ts";
 import { openSqliteStore } from "../../../../src/runs/store/sqlite/open.ts";
-import { ended, finished, said, summary } from "../run-fixtures.ts";
+import { finishedSummary, finished, said, summary } from "../run-fixtures.ts";
 import { alertGroup } from "../side-stores.contract.ts";
 import { temporaryFiles } from "./temporary-file.ts";
 
@@ -31,14 +31,14 @@ describe("a file of a version that knew no summaries", () => {
       {
         id: "run-3-1",
         version: 7,
-        summary: ended({ ...common, state: "aborted", finishedAt: T0, driver: "host:3:x" }),
+        summary: finishedSummary({ ...common, state: "aborted", finishedAt: T0, driver: "host:3:x" }),
       },
       {
         id: "run-2-1",
         version: 6,
         summary: summary({ ...common, state: "waiting", phase: "gate", driver: "host:4:x" }),
       },
-      { id: "run-1-1", version: 14, summary: ended({ ...common, finishedAt: T0, driver: "host:1:x" }) },
+      { id: "run-1-1", version: 14, summary: finishedSummary({ ...common, finishedAt: T0, driver: "host:1:x" }) },
     ]);
     store.close();
   });
@@ -58,7 +58,7 @@ describe("a file of a version that knew no summaries", () => {
     const store = openSqliteStore({ path: fileOfSchema2() });
     for (const { id } of await store.runs.list({ limit: 10 })) expect(await store.runs.verify(id)).toBeUndefined();
     expect((await store.locks.acquire("prod", "run-4-1", T0)).runId).toBe("run-4-1");
-    await store.runs.append("run-4-1", 8, [said("taken over"), finished()], ended());
+    await store.runs.append("run-4-1", 8, [said("taken over"), finished()], finishedSummary());
     expect(await store.runs.verify("run-4-1")).toBeUndefined();
     expect(await store.locks.list()).toEqual([]);
     expect((await store.runs.list({ open: true, limit: 10 })).map(({ id }) => id)).toEqual(["run-2-1"]);

@@ -7,7 +7,7 @@ import { runStoreContract } from "../../../contracts/run-store.contract.ts";
 import { clusterLocksContract } from "../cluster-locks.contract.ts";
 import { inboxContract, inboxSweepContract } from "../inbox.contract.ts";
 import { onlyDue, outboxContract } from "../outbox.contract.ts";
-import { ended, finished, said, summary } from "../run-fixtures.ts";
+import { finishedSummary, finished, said, summary } from "../run-fixtures.ts";
 import { alertGroup, sideStoresContract } from "../side-stores.contract.ts";
 import { timedLockContract } from "../timed-lock.contract.ts";
 import { temporaryFiles } from "./temporary-file.ts";
@@ -31,7 +31,7 @@ describe("the SQLite store", () => {
   it("has everything again after it was closed and opened", async () => {
     const path = temporaryFile();
     const before = openSqliteStore({ path });
-    await before.runs.append("R1", 0, [said("one"), finished()], ended());
+    await before.runs.append("R1", 0, [said("one"), finished()], finishedSummary());
     const events = await before.runs.read("R1");
     await before.alerts.put(alertGroup());
     await before.messages.put({ key: "run:R1/card", channel: "C1", ts: "1.1", digest: "d" });
@@ -45,7 +45,9 @@ describe("the SQLite store", () => {
 
     const after = openSqliteStore({ path });
     expect(await after.runs.read("R1")).toEqual(events);
-    expect(await after.runs.list({ open: false, limit: 1 })).toEqual([{ id: "R1", version: 2, summary: ended() }]);
+    expect(await after.runs.list({ open: false, limit: 1 })).toEqual([
+      { id: "R1", version: 2, summary: finishedSummary() },
+    ]);
     expect(await after.runs.verify("R1")).toBeUndefined();
     expect(await after.alerts.list()).toEqual([alertGroup()]);
     expect(await after.messages.list("run:R1/")).toHaveLength(1);

@@ -20,7 +20,7 @@ describe("drawing a chart in a process of its own", () => {
     expect(Buffer.from(await renderChart(chart)).equals(await renderPng(chart))).toBe(true);
   });
 
-  it("ends the process and says so when there is no picture in time", async () => {
+  it("kills the process and says so when there is no image in time", async () => {
     await expect(renderChart(latency, { timeoutMs: 1 })).rejects.toMatchObject({
       reason: "timeout",
       message: "cannot draw a chart: no picture in 1 ms; the message is sent without it",
