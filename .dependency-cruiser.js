@@ -26,7 +26,7 @@ export const rooms = [
   "assistant",
   "sandbox",
   "app",
-  "rehearsal",
+  "runbook-test",
   "demo",
   "cli",
 ];
@@ -150,7 +150,7 @@ const apart = [
 ];
 
 /** These put the parts together and may import all of them, but no driver. */
-const outermost = ["app", "rehearsal", "demo", "cli"];
+const outermost = ["app", "runbook-test", "demo", "cli"];
 
 /** Packages that speak to another system, or that only one part understands. */
 const drivers = [
@@ -277,7 +277,7 @@ export default {
       "drivers-stay-home",
       { path: [folders(outermost), "^src/(main|index)[.]ts$"] },
       { path: `node_modules/(${drivers.map(escaped).join("|")})/`, ...values },
-      "Each driver has one home among the edges; app, rehearsal, demo and cli ask it for a port.",
+      "Each driver has one home among the edges; app, runbook-test, demo and cli ask it for a port.",
     ),
     rule(
       "no-dev-packages",

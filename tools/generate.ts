@@ -17,7 +17,7 @@ import { PROBLEMS } from "../src/diagnosis/problems/index.ts";
 import { createCollectors } from "../src/exporter/registry.ts";
 import { builtinRunbooks, packageRoot } from "../src/lib/package/files.ts";
 import { mergePolicy, renderPolicy } from "../src/lib/vault-policy.ts";
-import { runbookTestJsonSchema } from "../src/rehearsal/test-file.ts";
+import { runbookTestJsonSchema } from "../src/runbook-test/test-file.ts";
 import { loadCatalog } from "../src/runbook/catalog/load.ts";
 import { SNAPSHOT_POLICY } from "../src/vault/endpoints/raft.ts";
 import { withInhibitions } from "./alerts/inhibitions.ts";

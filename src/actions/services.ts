@@ -183,7 +183,7 @@ export type ConnectPort = (
   options: { readonly signal: AbortSignal; readonly timeoutMs: number },
 ) => Promise<PortResult>;
 
-/** Waits on a rehearsal's clock instead of the machine's. Resolves early on abort. */
+/** Waits on a runbook test's clock instead of the machine's. Resolves early on abort. */
 type Pause = (milliseconds: number, options: { readonly signal: AbortSignal }) => Promise<void>;
 
 /** Dry runs are not included. */

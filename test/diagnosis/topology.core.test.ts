@@ -137,8 +137,8 @@ it.each(LEADERLESS)("seed %i: status and checks agree on what brings a leader ba
   expect(isDrafted).toBe(!wasEnough && setting.storage === "raft" && stopped.length < setting.nodes);
 });
 
-/** Vault's standbys list no members without a leader, and a rehearsal remembers none: only Enterprise has non-voters there. */
-function rehearsalOf(seed: number) {
+/** Vault's standbys list no members without a leader, and a runbook test remembers none: only Enterprise has non-voters there. */
+function runbookTestOf(seed: number) {
   const { setting, sealed, stopped, unsealingHelps } = generateCluster(seed);
   const areVotersUnknown = sealed.length + stopped.length === setting.nodes;
   // A lone sealed survivor gets its unseal command together with the lost nodes.
@@ -159,7 +159,7 @@ it("no-leader never comes to peers.json while unsealing or starting nodes restor
   const runbooks = await copyRunbooks(["first-look", "no-leader"], join(directory.path, "runbooks"));
   const tests = LEADERLESS.filter(
     (seed) => generateCluster(seed).stopped.length < generateCluster(seed).setting.nodes,
-  ).map(rehearsalOf);
+  ).map(runbookTestOf);
   const file = join(runbooks, "no-leader.test.yaml");
   await writeFile(
     file,

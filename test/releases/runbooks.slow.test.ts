@@ -1,11 +1,11 @@
 /*
  * People have copied the released runbooks and examples with their tests, so those must pass unchanged. If you reword a
- * sentence that one quotes, add it to `src/rehearsal/released-quotes.ts`.
+ * sentence that one quotes, add it to `src/runbook-test/released-quotes.ts`.
  */
 import { mkdir, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "@jest/globals";
-import type { SuiteResult } from "../../src/rehearsal/rehearse.ts";
+import type { SuiteResult } from "../../src/runbook-test/run-suite.ts";
 import { call } from "../cli/captured-io.ts";
 import { temporaryDirectory, type TemporaryDirectory } from "../support/temporary-directory.ts";
 import { releasedFiles, RELEASES } from "./released-files.ts";

@@ -2,7 +2,7 @@ import { expect, it } from "@jest/globals";
 import type { ServerProduct } from "../../src/demo/openbao/openbao.ts";
 import { fill, type Problem } from "../../src/diagnosis/problem.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
-import { oneLine } from "../../src/rehearsal/evaluate.ts";
+import { oneLine } from "../../src/runbook-test/evaluate.ts";
 import { playScenes } from "../alerts/scenes/play-scenes.ts";
 import type { Scene } from "../alerts/scenes/scene.ts";
 import { impatient } from "../support/rules.ts";

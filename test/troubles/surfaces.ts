@@ -2,7 +2,7 @@ import type { StatusReport } from "../../src/cli/subcommands/status.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import type { Problem, Remedy } from "../../src/diagnosis/problem.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
-import { textsOf } from "../../src/rehearsal/evaluate.ts";
+import { textsOf } from "../../src/runbook-test/evaluate.ts";
 import { isWithdrawn } from "../../src/runs/engine/guard.ts";
 import type { LoadedRun } from "../../src/runs/runner/ports.ts";
 import { line } from "../../src/slack/render/mrkdwn.ts";

@@ -78,7 +78,7 @@ export async function orUnknown(context: Pick<ActionContext, "signal">, probe: (
   }
 }
 
-/** Waits until the time is over or the signal aborts. In a rehearsal it uses the rehearsal's clock. */
+/** Waits until the time is over or the signal aborts. In a runbook test it uses the test's clock. */
 export async function pause(
   { services, signal }: Pick<ActionContext, "services" | "signal">,
   milliseconds: number,

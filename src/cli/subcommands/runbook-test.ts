@@ -1,8 +1,8 @@
 import { formatDuration } from "../../lib/duration.ts";
 import { suggestion } from "../../lib/nearest.ts";
 import { builtinRunbooks } from "../../lib/package/files.ts";
-import { loadTests, type TestSuite } from "../../rehearsal/load-tests.ts";
-import { coverageText, rehearse, testText, type SuiteResult } from "../../rehearsal/rehearse.ts";
+import { loadTests, type TestSuite } from "../../runbook-test/load-tests.ts";
+import { coverageText, runSuite, testText, type SuiteResult } from "../../runbook-test/run-suite.ts";
 import { EXIT, reportFindings, type Io } from "../io.ts";
 
 export type RunbookTestOptions = {
@@ -52,7 +52,7 @@ async function playAll(io: Io, suites: readonly TestSuite[], options: RunbookTes
   for (const suite of suites) {
     if (!suite.tests.some(({ test }) => isWanted(test.name, only))) continue;
     if (!json) io.out(suite.file);
-    const result = await rehearse(suite, {
+    const result = await runSuite(suite, {
       crashEverywhere,
       wanted: (name) => isWanted(name, only),
       played: (test) => {

@@ -75,7 +75,7 @@ export type PersonCommand = { readonly by: Actor } & (
  */
 type BreakGlassRule = Staffed & { readonly breakGlassRole?: Role | undefined };
 
-/** From the configuration, and never stored. Absent in a rehearsal. */
+/** From the configuration, and never stored. Absent in a runbook test. */
 type Staffed = { readonly team?: Team | undefined };
 
 /** The runner's reports: the results of effects, and what happened outside the run. */
@@ -136,7 +136,7 @@ export type PreconditionReading = Staffed & {
   readonly preconditions: readonly PreconditionValue[];
   readonly explain: Plan["explain"];
   readonly withoutProof?: Plan["withoutProof"];
-  /** After the approval. Absent where rights cannot change, as in a rehearsal. */
+  /** After the approval. Absent where rights cannot change, as in a runbook test. */
   readonly rights?: Rights;
 };
 

@@ -6,7 +6,7 @@ import type { TokenAccess } from "./token-access.ts";
 export const ROOT_TOKEN_STEPS = ["without login", "with login", "begun", "share", "made", "revoked"] as const;
 export type RootTokenStep = (typeof ROOT_TOKEN_STEPS)[number];
 
-/** Always the same, so that a rehearsal can name its accessor. */
+/** Always the same, so that a runbook test can name its accessor. */
 export const MADE_ROOT_TOKEN = "of the key holders";
 
 export function takeRootTokenStep({ system, settings }: ClusterState, access: TokenAccess, step: RootTokenStep): void {

@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "@jest/globals";
 import { call } from "../captured-io.ts";
 
-const fixtures = fileURLToPath(new URL("../../fixtures/rehearsal/", import.meta.url));
+const fixtures = fileURLToPath(new URL("../../fixtures/runbook-test/", import.meta.url));
 const handOver = join(fixtures, "hand-over.yaml");
 let directory = "";
 

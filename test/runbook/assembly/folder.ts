@@ -4,8 +4,8 @@ import { basename, join } from "node:path";
 import { stringify } from "yaml";
 import { actions, checks } from "../../../src/actions/registry.ts";
 import { builtinRunbooks } from "../../../src/lib/package/files.ts";
-import { loadTests } from "../../../src/rehearsal/load-tests.ts";
-import { rehearse } from "../../../src/rehearsal/rehearse.ts";
+import { loadTests } from "../../../src/runbook-test/load-tests.ts";
+import { runSuite } from "../../../src/runbook-test/run-suite.ts";
 import { loadCatalog, type LoadedCatalog } from "../../../src/runbook/catalog/load.ts";
 
 /** Texts by the names of their files, without `.yaml`. */
@@ -55,7 +55,7 @@ export async function differences(
     findings,
   } = await inFolder({ ...files, [`${id}.test`]: text }, async (folder) => await loadTests([folder]));
   if (suite === undefined) return ["not loaded", ...findings.map(({ message }) => message)];
-  const { tests } = await rehearse(suite, { crashEverywhere, wanted: () => true });
+  const { tests } = await runSuite(suite, { crashEverywhere, wanted: () => true });
   return tests.flatMap(({ flops }) =>
     flops.flatMap((flop) => flop.differences.map(({ what, lines }) => `${what}: ${lines.join(" ")}`)),
   );

@@ -1,6 +1,6 @@
 import type { OpenBaoCluster, OpenBaoNode } from "../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import { textsOf } from "../../../src/rehearsal/evaluate.ts";
+import { textsOf } from "../../../src/runbook-test/evaluate.ts";
 import { hasResult } from "../../../src/runs/engine/view.ts";
 import type { LoadedRun } from "../../../src/runs/runner/ports.ts";
 import { startRequestLoop, type RunningLoop } from "../../support/request-loop.ts";

@@ -1,5 +1,5 @@
 import type { OpenBaoNode, ServerProduct } from "../../../src/demo/openbao/openbao.ts";
-import { oneLine, textsOf } from "../../../src/rehearsal/evaluate.ts";
+import { oneLine, textsOf } from "../../../src/runbook-test/evaluate.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import type { PersonName } from "../../support/slack-people.ts";
 import { approvedBy, doneBy, type CarriedOut, type Moment, type Scene, type Script } from "./carry-out.ts";

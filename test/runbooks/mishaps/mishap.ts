@@ -1,9 +1,9 @@
-import type { Change } from "../../../src/rehearsal/change.ts";
-import { personNamed } from "../../../src/rehearsal/cast.ts";
-import { createPeople, type People } from "../../../src/rehearsal/people.ts";
-import { play } from "../../../src/rehearsal/play.ts";
-import type { Stage } from "../../../src/rehearsal/stage/stage.ts";
-import { nodeNames, type Rehearsed, type Scene } from "../../../src/rehearsal/test-file.ts";
+import type { Change } from "../../../src/runbook-test/change.ts";
+import { personNamed } from "../../../src/runbook-test/cast.ts";
+import { createPeople, type People } from "../../../src/runbook-test/people.ts";
+import { play } from "../../../src/runbook-test/play.ts";
+import type { Stage } from "../../../src/runbook-test/stage/stage.ts";
+import { nodeNames, type PreparedTest, type Scene } from "../../../src/runbook-test/test-file.ts";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import { requiredPhrase } from "../../../src/runs/engine/guard.ts";
 import type { OpenRun } from "../../../src/runs/engine/run.ts";
@@ -33,7 +33,7 @@ export function waitsIn(events: readonly RunEvent[]): readonly string[] {
 
 /** For each wait: a node is lost there, and the rest is skipped from there. `isWide` loses every node in turn. */
 export function mishapsOf(
-  { setting }: Rehearsed,
+  { setting }: PreparedTest,
   waits: readonly string[],
   dice: Dice,
   isWide: boolean,
@@ -52,11 +52,11 @@ export function mishapsOf(
 }
 
 /** Plays a test with a mishap. Its people give the test's answers, approve everything, and skip what does not go on. */
-export async function playMishap(rehearsed: Rehearsed, mishap: Mishap): Promise<Verdict> {
+export async function playMishap(prepared: PreparedTest, mishap: Mishap): Promise<Verdict> {
   const {
     test,
     entry: { runbook },
-  } = rehearsed;
+  } = prepared;
   const changes = test.changes
     .filter(({ when }) => !mishap.skips.includes(when))
     .map((each) =>
@@ -65,12 +65,12 @@ export async function playMishap(rehearsed: Rehearsed, mishap: Mishap): Promise<
   if (mishap.at !== undefined && mishap.change !== undefined)
     changes.push({ when: mishap.at, is: "begun", do: [mishap.change] });
   const faults = new Set<string>();
-  const { events, problems } = await play({ ...rehearsed, test: { ...test, changes } }, undefined, (_test, stage) => {
+  const { events, problems } = await play({ ...prepared, test: { ...test, changes } }, undefined, (_test, stage) => {
     const { state, change } = stage.cluster;
     // After a mishap some of the test's work fails, such as joining a cluster that has no leader.
     Object.assign(stage.cluster, { change: async (each: Change) => await change(each).catch(() => undefined) });
     const before: ClusterState = { ...state, members: [...state.members], system: { ...state.system } };
-    const act = improvise(rehearsed, stage, mishap);
+    const act = improvise(prepared, stage, mishap);
     const checkOrders = watchOrders(runbook.id, stage, (fault) => faults.add(fault));
     return {
       act: async (run, instance) => {
@@ -79,7 +79,7 @@ export async function playMishap(rehearsed: Rehearsed, mishap: Mishap): Promise<
       },
       leftOver: (run) => {
         if (run?.status !== "finished" || run.result !== "resolved") return [];
-        return PROMISES[runbook.id]?.({ ...rehearsed, stage, state, before, run }) === true ? [] : ["false Resolved"];
+        return PROMISES[runbook.id]?.({ ...prepared, stage, state, before, run }) === true ? [] : ["false Resolved"];
       },
     };
   });
@@ -108,30 +108,30 @@ function watchOrders(
   };
 }
 
-function improvise(rehearsed: Rehearsed, stage: Stage, mishap: Mishap): People["act"] {
+function improvise(prepared: PreparedTest, stage: Stage, mishap: Mishap): People["act"] {
   return async (run, instance) => {
     const { phase } = run;
     if (phase.name === "between") return { did: "nothing" };
     const startedAt = run.steps.find(({ id }) => id === phase.step)?.startedAt ?? 0;
     const waitedMs = stage.time.clock.now() - startedAt - (pausesAt(mishap, phase.step) ? PAUSE_MS : 0);
     if (phase.name === "asking" && phase.guard !== undefined) {
-      const by = personNamed(rehearsed.cast, "starter");
+      const by = personNamed(prepared.cast, "starter");
       const value = requiredPhrase(run) ?? "continue";
       await instance.service.request({ type: "answer", runId: run.id, by, step: phase.step, value });
       return { did: "something" };
     }
-    const work = rehearsed.test.changes.flatMap(({ when, after = 0 }) => (when === phase.step ? [after] : []));
+    const work = prepared.test.changes.flatMap(({ when, after = 0 }) => (when === phase.step ? [after] : []));
     const givesUp = mishap.skips.includes(phase.step) || waitedMs > Math.max(0, ...work) + PATIENCE_MS;
-    const deed = waitedMs < 0 ? undefined : deedAt(run, rehearsed, givesUp);
+    const deed = waitedMs < 0 ? undefined : deedAt(run, prepared, givesUp);
     if (deed === undefined) return { did: "nothing" };
     const people = [{ at: phase.step, by: "admin", ...deed }];
-    return await createPeople({ ...rehearsed, test: { ...rehearsed.test, people } }, stage).act(run, instance);
+    return await createPeople({ ...prepared, test: { ...prepared.test, people } }, stage).act(run, instance);
   };
 }
 
 const SKIP = { skip: "it is late" };
 
-function deedAt({ phase, cluster }: OpenRun, { test }: Rehearsed, givesUp: boolean): Partial<Scene> | undefined {
+function deedAt({ phase, cluster }: OpenRun, { test }: PreparedTest, givesUp: boolean): Partial<Scene> | undefined {
   if (phase.name === "gate")
     return givesUp
       ? { reject: "it is late" }

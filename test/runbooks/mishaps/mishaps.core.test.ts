@@ -1,5 +1,5 @@
 import { describe, expect, it, jest } from "@jest/globals";
-import type { Rehearsed } from "../../../src/rehearsal/test-file.ts";
+import type { PreparedTest } from "../../../src/runbook-test/test-file.ts";
 import { RUNBOOKS } from "../../results/subjects.ts";
 import { playMishap, type Mishap } from "./mishap.ts";
 import { searchMishaps, testsOf, withoutGuards } from "./search.ts";
@@ -24,9 +24,9 @@ describe("only without goals and remedies", () => {
     ["upgrade", "forbidden instruction", { at: "rolling[1].stop_leader", change: { stop: ["vault-2"] }, skips: [] }],
     ["upgrade", "forbidden instruction", { at: "rolling[0].swap", change: { seal: ["vault-1"] }, skips: [] }],
   ])("%s gives a %s after %j", async (id, fault, mishap) => {
-    const rehearsed = (await testsOf(id))[0] as Rehearsed;
+    const prepared = (await testsOf(id))[0] as PreparedTest;
 
-    expect((await playMishap(rehearsed, mishap)).faults).toEqual([]);
-    expect((await playMishap(withoutGuards(rehearsed), mishap)).faults).toContainEqual(expect.stringContaining(fault));
+    expect((await playMishap(prepared, mishap)).faults).toEqual([]);
+    expect((await playMishap(withoutGuards(prepared), mishap)).faults).toContainEqual(expect.stringContaining(fault));
   });
 });

@@ -20,12 +20,12 @@ function ordersIn(events) {
 }
 
 it.each(RUNBOOKS)("%s brings back no node that a recovery has left out", async (id) => {
-  const [rehearsed] = await testsOf(id);
+  const [prepared] = await testsOf(id);
   for (const faults of [RECOVERY, [...RECOVERY, { start: OLD }]]) {
-    const people = [{ at: "works", answer: true }, ...rehearsed.test.people];
-    const test = { ...rehearsed.test, people, changes: [] };
+    const people = [{ at: "works", answer: true }, ...prepared.test.people];
+    const test = { ...prepared.test, people, changes: [] };
     const { events } = await playMishap(
-      { ...rehearsed, test, setting: { ...rehearsed.setting, nodes: 3, faults } },
+      { ...prepared, test, setting: { ...prepared.setting, nodes: 3, faults } },
       { skips: [] },
     );
 

@@ -1,50 +1,50 @@
 import { join } from "node:path";
 import { builtinRunbooks } from "../../../src/lib/package/files.ts";
-import { loadTests } from "../../../src/rehearsal/load-tests.ts";
-import type { Rehearsed } from "../../../src/rehearsal/test-file.ts";
+import { loadTests } from "../../../src/runbook-test/load-tests.ts";
+import type { PreparedTest } from "../../../src/runbook-test/test-file.ts";
 import { definitionPath } from "../../../src/runbook/steps.ts";
 import { compileProgram } from "../../../src/runs/runner/compile-program.ts";
 import { createDice } from "../../support/dice.ts";
 import { mishapsOf, playMishap, waitsIn } from "./mishap.ts";
 
 /** Those that end as resolved come first. A node that only sealwatch cannot reach looks stopped in the simulator. */
-export async function testsOf(id: string): Promise<readonly Rehearsed[]> {
+export async function testsOf(id: string): Promise<readonly PreparedTest[]> {
   const { suites } = await loadTests([join(builtinRunbooks, `${id}.yaml`)]);
-  const rank = ({ test }: Rehearsed): number => Number(test.expect.outcome !== "resolved");
+  const rank = ({ test }: PreparedTest): number => Number(test.expect.outcome !== "resolved");
   return suites
     .flatMap(({ tests }) => tests)
     .filter(({ test, setting }) => !test.dryRun && !JSON.stringify([test.changes, setting]).includes('"isolate"'))
     .toSorted((left, right) => rank(left) - rank(right));
 }
 
-export function withoutGuards(rehearsed: Rehearsed): Rehearsed {
-  const { runbook, included } = rehearsed.entry;
+export function withoutGuards(prepared: PreparedTest): PreparedTest {
+  const { runbook, included } = prepared.entry;
   const bare = JSON.stringify({ runbook, included }, (key, value: unknown) =>
     key === "goal" || key === "remedy" ? undefined : value,
   );
-  const entry = { ...rehearsed.entry, ...(JSON.parse(bare) as object) };
-  const program = compileProgram(entry.runbook, entry.included, rehearsed, rehearsed.actions);
-  return { ...rehearsed, entry, compile: () => program };
+  const entry = { ...prepared.entry, ...(JSON.parse(bare) as object) };
+  const program = compileProgram(entry.runbook, entry.included, prepared, prepared.actions);
+  return { ...prepared, entry, compile: () => program };
 }
 
 export type Found = { readonly plays: number; readonly faults: readonly string[] };
 
 /** Plays the mishaps of every wait in the first test that reaches it, or a `sample` of that many for each test. */
-export async function searchMishaps(tests: readonly Rehearsed[], seed: number, sample?: number): Promise<Found> {
+export async function searchMishaps(tests: readonly PreparedTest[], seed: number, sample?: number): Promise<Found> {
   const dice = createDice(seed);
   const seen = new Set<string>();
   const faults: string[] = [];
   let plays = 0;
-  for (const rehearsed of tests) {
-    const plain = await playMishap(rehearsed, { skips: [] });
+  for (const prepared of tests) {
+    const plain = await playMishap(prepared, { skips: [] });
     const waits = waitsIn(plain.events);
-    const all = mishapsOf(rehearsed, waits, dice, sample === undefined).filter(
+    const all = mishapsOf(prepared, waits, dice, sample === undefined).filter(
       ({ at = "" }) => !seen.has(definitionPath(at)),
     );
     for (const wait of waits) seen.add(definitionPath(wait));
     while (all.length > (sample ?? Infinity)) all.splice(dice.below(all.length), 1);
     faults.push(...plain.faults);
-    for (const mishap of all) faults.push(...(await playMishap(rehearsed, mishap)).faults);
+    for (const mishap of all) faults.push(...(await playMishap(prepared, mishap)).faults);
     plays += all.length + 1;
   }
   return { plays, faults };

@@ -1,5 +1,5 @@
-import type { Stage } from "../../../src/rehearsal/stage/stage.ts";
-import type { Rehearsed } from "../../../src/rehearsal/test-file.ts";
+import type { Stage } from "../../../src/runbook-test/stage/stage.ts";
+import type { PreparedTest } from "../../../src/runbook-test/test-file.ts";
 import type { FinishedRun, Manual } from "../../../src/runs/engine/run.ts";
 import { MADE_ROOT_TOKEN } from "../../../src/sandbox/vault/root-token.ts";
 import { takesPart, type ClusterState, type NodeState } from "../../../src/sandbox/vault/state.ts";
@@ -7,7 +7,7 @@ import { ordersIn } from "./orders.ts";
 
 /* Nothing here reads a goal, a remedy or the diagnosis: it evaluates the simulator's state. */
 
-export type End = Pick<Rehearsed, "inputs" | "setting"> & {
+export type End = Pick<PreparedTest, "inputs" | "setting"> & {
   readonly stage: Stage;
   readonly state: ClusterState;
   readonly before: ClusterState;

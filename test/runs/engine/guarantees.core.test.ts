@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, jest } from "@jest/globals";
 import { stringify } from "yaml";
-import { loadTests } from "../../../src/rehearsal/load-tests.ts";
-import { play } from "../../../src/rehearsal/play.ts";
-import type { Rehearsed } from "../../../src/rehearsal/test-file.ts";
+import { loadTests } from "../../../src/runbook-test/load-tests.ts";
+import { play } from "../../../src/runbook-test/play.ts";
+import type { PreparedTest } from "../../../src/runbook-test/test-file.ts";
 import { decide } from "../../../src/runs/engine/decide.ts";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import { replay } from "../../../src/runs/engine/evolve.ts";
@@ -25,10 +25,10 @@ async function played(book: object, test: object) {
   const { suites, findings } = await loadTests([join(folder, "own.yaml")]);
   await rm(folder, { recursive: true });
   expect(findings).toEqual([]);
-  const rehearsed = suites[0]?.tests[0] as Rehearsed;
-  const { events, run, problems } = await play(rehearsed);
+  const prepared = suites[0]?.tests[0] as PreparedTest;
+  const { events, run, problems } = await play(prepared);
   expect(problems).toEqual([]);
-  return { events, run, rehearsed };
+  return { events, run, prepared };
 }
 
 describe("a goal", () => {
@@ -259,7 +259,7 @@ describe("a guarded step", () => {
     ["restart", "withdrawn"],
     ["unseal", "shown"],
   ])("to %s is %s if the diagnosis fails", async (kind, state) => {
-    const { events, rehearsed } = await guarded({ kind, node: A }, {}, []);
+    const { events, prepared } = await guarded({ kind, node: A }, {}, []);
     const run = replay(
       events.slice(
         0,
@@ -267,7 +267,7 @@ describe("a guarded step", () => {
       ),
     ) as OpenRun;
     const outcome = { ok: false, failure: { reason: "timeout", retryable: true, message: "too slow" } } as const;
-    const program = compileProgram(run.runbook, {}, rehearsed, rehearsed.actions);
+    const program = compileProgram(run.runbook, {}, prepared, prepared.actions);
 
     expect(decide({ type: "record-check", step: "work", outcome, at: run.startedAt }, run, program)).toMatchObject({
       events: [{ guard: { state } }],

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "@jest/globals";
 import { renderRun } from "../../../src/cli/run/render-run.ts";
-import { timelineText } from "../../../src/rehearsal/rehearse.ts";
+import { timelineText } from "../../../src/runbook-test/run-suite.ts";
 import { replay } from "../../../src/runs/engine/evolve.ts";
 import type { FinishedRun, OpenRun } from "../../../src/runs/engine/run.ts";
 import { exportRun } from "../../../src/runs/export/export-file.ts";
@@ -81,7 +81,7 @@ describe("a check whose expectation does not hold", () => {
     });
   });
 
-  it("has its own sign in the terminal, Slack, the web page, the export and a rehearsal", () => {
+  it("has its own sign in the terminal, Slack, the web page, the export and a runbook test", () => {
     const play = afterCheck({ shows: BOTH });
     const run = runOf(play);
     const stored = play.events().map((event, index) => ({ sequence: index + 1, event, hash: "0" }));

@@ -1,4 +1,4 @@
-/* The fixtures are exports that the two releases made of rehearsed runs, finished and open. They are never edited. */
+/* The fixtures are exports that the two releases made of simulated runs, finished and open. They are never edited. */
 import { readFileSync } from "node:fs";
 import { gunzipSync } from "node:zlib";
 import { describe, expect, it } from "@jest/globals";

@@ -45,7 +45,7 @@ export function migrate(
 let schemaSql: string | undefined;
 
 /**
- * The SQL that creates in one go what all migrations together create. A rehearsal opens thousands of stores, and
+ * The SQL that creates in one go what all migrations together create. A runbook test opens thousands of stores, and
  * migrating each of them would take five times as long.
  */
 export function latestSchema(): string {

@@ -50,7 +50,7 @@ export function openSqliteStore(options: SqliteOptions): LocalStore {
   }
 }
 
-/** An empty store without a file, for rehearsals and tests. */
+/** An empty store without a file, for runbook tests and our own tests. */
 export function createMemoryStore({ machine = thisMachine }: Pick<SqliteOptions, "machine"> = {}): LocalStore {
   const database = openDatabase(":memory:", 0);
   database.sqlite.exec(latestSchema() + SETTINGS);

@@ -1,0 +1,140 @@
+import { readdir, stat } from "node:fs/promises";
+import { basename, dirname, isAbsolute, join } from "node:path";
+import { z } from "zod";
+import { registryFor, type Registry } from "../actions/registry.ts";
+import { loadCallsAndExec } from "../config/load-calls.ts";
+import { decodeYaml } from "../lib/document/parse-yaml.ts";
+import { readDocument, unreadableFile } from "../lib/document/read-document.ts";
+import { readText } from "../lib/files/read-text.ts";
+import { formatFinding, type Finding } from "../lib/finding.ts";
+import { loadCatalog, type CatalogEntry } from "../runbook/catalog/load.ts";
+import { compileProgram } from "../runs/runner/compile-program.ts";
+import type { CompileRun } from "../runs/runner/timeline.ts";
+import type { OwnCalls } from "./scripted-response.ts";
+import { castOf } from "./cast.ts";
+import { readTestFile } from "./read-test-file.ts";
+import { type RunbookTestFile, settingOf, type PreparedTest } from "./test-file.ts";
+
+/** The part of the name before this is the runbook's id. */
+const ENDING = ".test.yaml";
+
+export type TestSuite = {
+  readonly file: string;
+  readonly entry: CatalogEntry;
+  readonly compile: CompileRun;
+  readonly tests: readonly PreparedTest[];
+};
+
+type LoadedTests = { readonly suites: readonly TestSuite[]; readonly findings: readonly Finding[] };
+
+/** `named` goes before a test file's `config`; `fallback` is used without either, if it is there. */
+type ConfigChoice = { readonly named?: string | undefined; readonly fallback?: string };
+
+/** Loads test files and directories of them, each with the runbook beside it. Never throws: problems are findings. */
+export async function loadTests(paths: readonly string[], config: ConfigChoice = {}): Promise<LoadedTests> {
+  const found = (await Promise.all(paths.map(filesAt))).flat();
+  const files = found.flatMap((each) => (typeof each === "string" ? [each] : []));
+  const includable = await Promise.all(paths.map(folderOf));
+  const loaded = await Promise.all(files.map(async (file) => await loadOne(file, includable, config)));
+  const findings = [
+    ...found.flatMap((each) => (typeof each === "string" ? [] : [each])),
+    ...loaded.flatMap((each) => ("entry" in each ? [] : each)),
+  ];
+  return {
+    suites: loaded.flatMap((each) => ("entry" in each ? [each] : [])),
+    // Many test files may share one configuration, and with it its mistakes.
+    findings: [...new Map(findings.map((finding) => [formatFinding(finding), finding])).values()],
+  };
+}
+
+async function filesAt(path: string): Promise<readonly (string | Finding)[]> {
+  try {
+    if (!(await stat(path)).isDirectory()) return [testFileOf(path)];
+    const names = (await readdir(path)).filter((name) => name.endsWith(ENDING)).sort();
+    return names.map((name) => join(path, name));
+  } catch (error) {
+    return [unreadableFile(path, error)];
+  }
+}
+
+async function folderOf(path: string): Promise<string> {
+  const found = await stat(path).catch(() => undefined);
+  return found?.isDirectory() === true ? path : dirname(path);
+}
+
+/** The path of a runbook stands for its test file. */
+function testFileOf(path: string): string {
+  return path.endsWith(ENDING) || !path.endsWith(".yaml") ? path : path.replace(/[.]yaml$/u, ENDING);
+}
+
+async function loadOne(
+  file: string,
+  includable: readonly string[],
+  config: ConfigChoice,
+): Promise<TestSuite | readonly Finding[]> {
+  const text = await readText(file, decodeYaml).catch((error: unknown) => unreadableFile(file, error));
+  if (typeof text !== "string") return [text];
+  const id = basename(file, ENDING);
+  const own = await ownCallsOf(file, text, config);
+  if (!own.ok) return own.findings;
+  const declarations = registryFor(own.calls);
+  const { runbooks, parts, findings } = await loadCatalog({
+    directory: dirname(file),
+    includable,
+    declarations,
+    only: [`${id}.yaml`],
+  });
+  const entry = runbooks.get(id) ?? parts?.get(id);
+  const reading = readTestFile({ file, text, id, entry, own });
+  if (!reading.ok || entry === undefined) return [...findings, ...(reading.ok ? [] : reading.findings)];
+  return suiteOf(file, reading.file, { entry, own, registry: declarations });
+}
+
+const NamesConfig = z.object({ config: z.string().min(1).optional() });
+
+/** Read apart from the rest of the test file, so that a mistake there does not make the runbook's calls unknown. */
+async function ownCallsOf(
+  file: string,
+  text: string,
+  { named, fallback }: ConfigChoice,
+): ReturnType<typeof loadCallsAndExec> {
+  if (named !== undefined) return await loadCallsAndExec(named, { isNamed: true });
+  const reading = readDocument({ file, text, schema: NamesConfig });
+  if (!reading.ok) return reading;
+  const { config } = reading.value;
+  if (config !== undefined)
+    return await loadCallsAndExec(isAbsolute(config) ? config : join(dirname(file), config), { isNamed: true });
+  return fallback === undefined
+    ? { ok: true, calls: [], exec: [] }
+    : await loadCallsAndExec(fallback, { isNamed: false });
+}
+
+type Loaded = { readonly entry: CatalogEntry; readonly own: OwnCalls; readonly registry: Registry };
+
+function suiteOf(file: string, written: RunbookTestFile, { entry, own, registry }: Loaded): TestSuite {
+  const { cluster, inputs, answers, people, tests } = written;
+  const program = compileProgram(entry.runbook, entry.included, registry, registry.actions);
+  // Compiled once for all plays, because compiling takes longer than a play.
+  const compile: CompileRun = () => program;
+  const cast = castOf(people);
+  return {
+    file,
+    entry,
+    compile,
+    tests: tests.map((test) => ({
+      test,
+      entry,
+      compile,
+      ...registry,
+      own,
+      answers: [...test.answers, ...answers],
+      cast,
+      setting: settingOf(cluster, test.cluster),
+      inputs: textsOf({ ...inputs, ...test.inputs }),
+    })),
+  };
+}
+
+function textsOf(values: Readonly<Record<string, string | number | boolean>>): Readonly<Record<string, string>> {
+  return Object.fromEntries(Object.entries(values).map(([name, value]) => [name, String(value)]));
+}

@@ -1,0 +1,228 @@
+import { isWithdrawn } from "../runs/engine/guard.ts";
+import type { FinishedRun, OpenRun } from "../runs/engine/run.ts";
+import { watchedStops } from "../runs/engine/stops.ts";
+import { personNamed } from "./cast.ts";
+import { requestOf } from "./scene-request.ts";
+import { actorsOf, deedOf, defaultScene, fits, sceneWords, unscriptedConfirmation } from "./scenes.ts";
+import { isExcused, isInShipped, isShippedPrompt } from "./shipped-steps.ts";
+import type { Instance } from "./stage/instance.ts";
+import type { Stage } from "./stage/stage.ts";
+import { ALERT, type PreparedTest, type Scene } from "./test-file.ts";
+
+/** `ended`: people aborted the run, because after the crash its call had an unknown or only partial effect. */
+type Acted = { readonly did: "nothing" | "something" | "ended" } | { readonly did: "problem"; readonly why: string };
+
+/** The scripted people of a test. They play its scenes in order, but follow an included shipped runbook's order. */
+export type People = {
+  /** Plays the next scene, if the run has reached it. */
+  readonly act: (run: OpenRun, instance: Instance) => Promise<Acted>;
+  /** Describes the scenes that the run never reached. */
+  readonly leftOver: (run: OpenRun | FinishedRun | undefined) => readonly string[];
+  /** Describes the refusals that were not tried, which in a test that passes means that their step is not asked. */
+  readonly unchecked?: () => readonly string[];
+};
+
+/** A scene is repeated at most this often after a crash has voided it. */
+const MAX_REPEATS = 3;
+
+export function createPeople({ test, cast, entry }: PreparedTest, stage: Stage): People {
+  return new ScriptedPeople(test.people, { cast, stage, entry });
+}
+
+type Around = Pick<PreparedTest, "cast" | "entry"> & { readonly stage: Stage };
+
+class ScriptedPeople implements People {
+  readonly #scenes: readonly Scene[];
+  readonly #around: Around;
+  readonly #repeats = new Map<Scene, number>();
+  readonly #played = new Set<Scene>();
+  #current: Scene | undefined;
+  /** Index of the next person in the current scene. */
+  #actor = 0;
+  #due: number | undefined;
+  #expiring: string | undefined;
+  #idle: { readonly events: number; readonly since: number } | undefined;
+
+  constructor(scenes: readonly Scene[], around: Around) {
+    this.#scenes = scenes;
+    this.#around = around;
+  }
+
+  act = async (run: OpenRun, instance: Instance): Promise<Acted> => {
+    this.#noteExpiry(run);
+    const scene = this.#turnTo(run);
+    const confirmation = unscriptedConfirmation(run, scene);
+    if (confirmation !== undefined) return await this.#send(confirmation, "starter", { run, instance });
+    if (scene !== undefined && fits(scene, run)) {
+      if (this.#isTooEarly(scene)) return { did: "nothing" };
+      return deedOf(scene) === "expire" ? this.#letExpire(run) : await this.#play(scene, run, instance);
+    }
+    const standIn = this.#standIn(run);
+    if (standIn !== undefined) return await this.#send(standIn, actorsOf(standIn)[0] ?? "", { run, instance });
+    if (!waitsForHuman(run) || this.#around.stage.pendingChanges() > 0) return { did: "nothing" };
+    return this.#around.stage.crashed() ? await this.#repeat(run, instance) : this.#miss(run);
+  };
+
+  #isShipped(step: string): boolean {
+    return isInShipped(this.#around.entry, step);
+  }
+
+  #unplayed(): readonly Scene[] {
+    return this.#scenes.filter((scene) => !this.#played.has(scene));
+  }
+
+  /** A scene inside a shipped runbook is due whenever the run is at its step, and holds up no other. */
+  #turnTo({ phase }: OpenRun): Scene | undefined {
+    const step = phase.name === "between" ? "" : phase.step;
+    const scene = this.#unplayed().find(({ at }) => (this.#isShipped(step) ? at === step : !this.#isShipped(at)));
+    if (scene !== this.#current) {
+      this.#current = scene;
+      this.#actor = 0;
+      this.#due = undefined;
+    }
+    return scene;
+  }
+
+  /** What happens at a shipped runbook's question or task that the test does not script. */
+  #standIn(run: OpenRun): Scene | undefined {
+    const { phase } = run;
+    if (phase.name !== "asking" && phase.name !== "manual") return undefined;
+    if (!this.#isShipped(phase.step) || !waitsForHuman(run) || this.#scenes.some((scene) => fits(scene, run)))
+      return undefined;
+    const next = this.#unplayed().find(
+      ({ at, abort }) => abort !== undefined || !isShippedPrompt(this.#around.entry, at),
+    );
+    // The step at which the test aborts may not be asked any more, and the run would go on to a gate.
+    const aborts =
+      next?.abort !== undefined && next.refused === undefined && isShippedPrompt(this.#around.entry, next.at);
+    return aborts ? { ...next, at: phase.step } : defaultScene(phase);
+  }
+
+  /** Nobody is missed until each stop condition has been polled again, also by an instance that first takes over. */
+  #miss(run: OpenRun): Acted {
+    const { time, events } = this.#around.stage;
+    const now = time.clock.now();
+    if (this.#idle?.events !== events.length) this.#idle = { events: events.length, since: now };
+    const waited = now - this.#idle.since;
+    const mayStop = watchedStops(run).some(({ everyMs }) => waited < everyMs + 60_000);
+    return mayStop ? { did: "nothing" } : nobody(run, this.#current ?? this.#unplayed()[0]);
+  }
+
+  leftOver = (run: OpenRun | FinishedRun | undefined): readonly string[] => {
+    if (run !== undefined) this.#noteExpiry(run);
+    if (this.#around.stage.crashed()) return [];
+    const { entry } = this.#around;
+    const course = {
+      played: [...this.#played],
+      wasAborted: run?.status === "finished" && run.result === "aborted",
+    };
+    return this.#unplayed()
+      .filter((scene) => !isExcused(entry, scene, course))
+      .map((scene) => `the run never came to where ${sceneWords(scene)}`);
+  };
+
+  unchecked = (): readonly string[] =>
+    this.#unplayed()
+      .filter(({ refused }) => refused !== undefined)
+      .map(sceneWords);
+
+  /** An `expire` scene ends when its gate closes. */
+  #noteExpiry(run: OpenRun | FinishedRun): void {
+    const record = run.gates.find(({ gate }) => gate.id === this.#expiring);
+    if (record === undefined || record.outcome === "open") return;
+    this.#expiring = undefined;
+    this.#toNext();
+  }
+
+  #letExpire({ phase }: OpenRun): Acted {
+    if (phase.name === "gate") this.#expiring = phase.gate.id;
+    return { did: "nothing" };
+  }
+
+  #isTooEarly({ after }: Scene): boolean {
+    const { clock, timers } = this.#around.stage.time;
+    if (after === undefined || this.#actor > 0) return false;
+    if (this.#due === undefined) {
+      this.#due = clock.now() + after;
+      timers.after(after, () => {});
+    }
+    return clock.now() < this.#due;
+  }
+
+  async #play(scene: Scene, run: OpenRun, instance: Instance): Promise<Acted> {
+    if (scene.alert !== undefined) {
+      await Promise.race([instance.service.noteAlert(ALERT, scene.alert), instance.died]);
+      return this.#toNext();
+    }
+    const names = actorsOf(scene);
+    const name = names[this.#actor] ?? "";
+    this.#actor++;
+    if (this.#actor >= names.length) this.#toNext();
+    return await this.#send(scene, name, { run, instance });
+  }
+
+  async #send(scene: Scene, name: string, { run, instance }: RequestTarget): Promise<Acted> {
+    const { cast, stage } = this.#around;
+    const request = requestOf(scene, personNamed(cast, name), { run, cast });
+    // If the program dies during the request, the request still counts: the crash comes after the append.
+    const result = await Promise.race([instance.service.request(request), instance.died]);
+    if (result === undefined || stage.crashed()) return { did: "something" };
+    const got = result.ok ? undefined : result.code;
+    if (got === scene.refused) return { did: "something" };
+    const wanted = scene.refused === undefined ? "" : `; "${scene.refused}" was expected`;
+    const why = result.ok ? "was not refused" : `was refused: ${result.why} (${result.code})`;
+    return { did: "problem", why: `${name} wanted to ${deedOf(scene)} at "${scene.at}" and ${why}${wanted}` };
+  }
+
+  /** Repeats an earlier scene, because the crash voided it or the program asks again. */
+  async #repeat(run: OpenRun, instance: Instance): Promise<Acted> {
+    // People who retried a call that failed would not retry one that the crash left in doubt.
+    const isInDoubt = run.phase.name === "unknown" && isLeftToPeople(run, this.#around.stage);
+    const again = [...this.#played]
+      .filter((scene) => !isInDoubt || scene.retry === undefined)
+      .findLast((scene) => scene.refused === undefined && fits(scene, run) && hasMoreToSay(scene, run));
+    const times = again === undefined ? 0 : (this.#repeats.get(again) ?? 0);
+    if (again !== undefined && times < MAX_REPEATS) {
+      this.#repeats.set(again, times + 1);
+      for (const name of actorsOf(again)) await this.#send(again, name, { run, instance });
+      return { did: "something" };
+    }
+    if (!isLeftToPeople(run, this.#around.stage)) return this.#miss(run);
+    const by = personNamed(this.#around.cast, "admin");
+    await instance.service.request({ type: "abort", runId: run.id, by, reason: "the crash left it to people" });
+    return { did: "ended" };
+  }
+
+  #toNext(): Acted {
+    if (this.#current !== undefined) this.#played.add(this.#current);
+    return { did: "something" };
+  }
+}
+
+/** Whether the program died during a call, and that same step is now unknown or stuck. */
+function isLeftToPeople({ phase }: OpenRun, stage: Stage): boolean {
+  return (phase.name === "unknown" || phase.name === "stuck") && phase.step === stage.diedInCallOf();
+}
+
+/** Whether one of the scene's people has not yet voted at the open gate. */
+function hasMoreToSay(scene: Scene, { phase }: OpenRun): boolean {
+  const votes = phase.name === "gate" ? phase.gate.votes.map(({ by }) => by.id) : [];
+  return actorsOf(scene).some((name) => !votes.includes(name));
+}
+
+type RequestTarget = { readonly run: OpenRun; readonly instance: Instance };
+
+function nobody(run: OpenRun, scene: Scene | undefined): Acted {
+  const next = scene === undefined ? "`people` has nobody left" : `next in \`people\` ${sceneWords(scene)}`;
+  const cause = run.phase.name === "stuck" ? `. The step failed: ${run.phase.failure.message}` : "";
+  return { did: "problem", why: `${standing(run)} and waits for a human, but ${next}${cause}` };
+}
+
+function waitsForHuman({ phase }: OpenRun): boolean {
+  if (phase.name === "manual") return phase.watch === undefined && !isWithdrawn(phase);
+  return ["gate", "held", "asking", "stuck", "unknown"].includes(phase.name);
+}
+
+export function standing({ phase }: OpenRun): string {
+  return phase.name === "between" ? "the run stands nowhere" : `the run stands at "${phase.step}" (${phase.name})`;
+}

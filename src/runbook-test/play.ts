@@ -1,0 +1,189 @@
+import type { RunEvent } from "../runs/engine/events.ts";
+import { initialRun, replay } from "../runs/engine/evolve.ts";
+import type { FinishedRun, OpenRun, Run } from "../runs/engine/run.ts";
+import { personNamed } from "./cast.ts";
+import { notingOutputs } from "./outputs.ts";
+import { createPeople, standing, type People } from "./people.ts";
+import { createInstance, type Instance } from "./stage/instance.ts";
+import type { ClusterEnd } from "./stage/simulated-cluster.ts";
+import { openStage, type Boundaries, type CrashPoint, type Stage, type StagedCall } from "./stage/stage.ts";
+import { ALERT, type PreparedTest } from "./test-file.ts";
+
+/** The result of playing a test once. */
+export type Performance = {
+  readonly events: readonly RunEvent[];
+  readonly run: OpenRun | FinishedRun | undefined;
+  readonly calls: readonly StagedCall[];
+  /** What steps without a text of their own read, as `name: value` pairs. `says` finds these too. */
+  readonly outputs: readonly string[];
+  readonly cluster: ClusterEnd;
+  /** What went wrong during the play, in sentences. */
+  readonly problems: readonly string[];
+  /** The refusals that the test expects and that were never tried. */
+  readonly unchecked?: readonly string[] | undefined;
+  /** The events, in the batches in which they were stored. */
+  readonly appends: readonly (readonly RunEvent[])[];
+  readonly boundaries: Boundaries;
+  readonly crashed: boolean;
+  /** The type of the last event that was stored before the crash. */
+  readonly lastEvent: string | undefined;
+  /** The program died during a call, and the run then reported that its effect is unknown or only partial. */
+  readonly leftToPeople: boolean;
+  readonly holdsLock: boolean;
+  /** The sequence of the first event that breaks the hash chain. */
+  readonly brokenAt: number | undefined;
+};
+
+/** A run without an event for this long is taken to be stuck for good. */
+const MAX_IDLE_MS = 2 * 3_600_000;
+/** The time between a crash and the start of the next instance. */
+const RESTART_MS = 1000;
+/** A play takes a few hundred turns; this many mean an endless loop. */
+const MAX_TURNS = 50_000;
+
+/** Plays a test once. With `crash`, the program is killed at that point and a second instance takes over. */
+export async function play(
+  prepared: PreparedTest,
+  crash?: CrashPoint,
+  peopleOf: typeof createPeople = createPeople,
+): Promise<Performance> {
+  const stage = await openStage(prepared, crash);
+  const show = new Play(prepared, stage, peopleOf(prepared, stage));
+  try {
+    await show.start();
+    await show.run();
+    return await show.end();
+  } finally {
+    stage.store.close();
+  }
+}
+
+class Play {
+  readonly #prepared: PreparedTest;
+  readonly #stage: Stage;
+  readonly #people: People;
+  readonly #problems: string[] = [];
+  readonly #outputs = new Set<string>();
+  #instance: Instance;
+  #instances = 1;
+  #left = false;
+  #known: { readonly count: number; readonly run: Run } = { count: 0, run: initialRun };
+
+  constructor(prepared: PreparedTest, stage: Stage, people: People) {
+    this.#prepared = { ...prepared, compile: notingOutputs(prepared, this.#outputs) };
+    this.#stage = stage;
+    this.#people = people;
+    this.#instance = this.#open();
+  }
+
+  #open(): Instance {
+    return createInstance({ stage: this.#stage, prepared: this.#prepared, number: this.#instances });
+  }
+
+  async start(): Promise<void> {
+    const { test, inputs, cast, entry } = this.#prepared;
+    void this.#instance.service.begin();
+    const started = this.#instance.service.start({
+      runbook: entry.runbook.id,
+      inputs,
+      by: personNamed(cast, test.by),
+      origin: { surface: "cli", ...(test.alert ? { alertGroup: ALERT } : {}) },
+      dryRun: test.dryRun,
+    });
+    const result = await Promise.race([started, this.#instance.died]);
+    if (result?.ok === false) this.#problems.push(`the run was not started: ${result.why}`);
+  }
+
+  async run(): Promise<void> {
+    for (let turn = 0; this.#problems.length === 0; turn++) {
+      await this.#settle();
+      if (this.#stage.crashed() && this.#instances === 1) await this.#restart();
+      this.#problems.push(...this.#stage.script.problems());
+      if (this.#problems.length > 0) return;
+      const run = this.#now();
+      if (run?.status !== "open") return;
+      if (turn > MAX_TURNS) return void this.#problems.push(`${standing(run)}; it is in an endless loop`);
+      const acted = await this.#people.act(run, this.#instance);
+      if (acted.did === "problem") return void this.#problems.push(acted.why);
+      if (acted.did === "ended") this.#left = true;
+      if (acted.did !== "nothing") continue;
+      if (this.#stage.time.clock.now() - lastOf(this.#stage) > MAX_IDLE_MS || !this.#stage.time.jump())
+        return void this.#problems.push(`${standing(run)}; nothing happened for two hours`);
+    }
+  }
+
+  async end(): Promise<Performance> {
+    const run = this.#now();
+    await this.#letGo();
+    this.#instance.end();
+    const { events, calls, cluster, store } = this.#stage;
+    return {
+      events,
+      run,
+      calls,
+      outputs: [...this.#outputs],
+      cluster: cluster.now(),
+      problems: this.#problems.length > 0 ? this.#problems : this.#people.leftOver(run),
+      unchecked: this.#people.unchecked?.(),
+      appends: this.#stage.appends(),
+      boundaries: { appends: this.#stage.appends().length, calls: this.#stage.leftCalls() },
+      crashed: this.#stage.crashed(),
+      lastEvent: this.#stage.lastEvent(),
+      leftToPeople: this.#left,
+      holdsLock: (await store.locks.list()).some(({ runId }) => runId === run?.id),
+      brokenAt: run === undefined ? undefined : await store.runs.verify(run.id),
+    };
+  }
+
+  /** Lets a dead process's late calls reach the cluster before the test is evaluated. */
+  async #letGo(): Promise<void> {
+    while (this.#stage.underWay() > 0 && this.#stage.time.jump()) await this.#settle();
+  }
+
+  async #restart(): Promise<void> {
+    this.#stage.time.pass(RESTART_MS);
+    this.#instances++;
+    this.#instance = this.#open();
+    void this.#instance.service.begin();
+    await this.#settle();
+  }
+
+  #now(): OpenRun | FinishedRun | undefined {
+    const { events } = this.#stage;
+    if (this.#known.count < events.length)
+      this.#known = { count: events.length, run: replay(events.slice(this.#known.count), this.#known.run) };
+    const { run } = this.#known;
+    return run.status === "none" ? undefined : run;
+  }
+
+  /**
+   * Resolves when nothing more can happen until virtual time moves on. Work that waits on the real clock is waited for,
+   * and virtual time advances by the same amount.
+   */
+  async #settle(): Promise<void> {
+    await this.#quiet();
+    const since = performance.now();
+    for (let waited = 0; this.#instance.busy() > 0 && this.#instance.hanging() === 0;) {
+      await new Promise((resolve) => void setTimeout(resolve, 1));
+      const passed = Math.round(performance.now() - since - LOADING_MS);
+      if (passed > waited) this.#stage.time.pass(passed - waited);
+      waited = Math.max(waited, passed);
+      await this.#quiet();
+    }
+  }
+
+  async #quiet(): Promise<void> {
+    for (let quiet = 0; quiet < 2;) {
+      const before = this.#stage.activity();
+      await new Promise((resolve) => void setImmediate(resolve));
+      quiet = this.#stage.activity() === before ? quiet + 1 : 0;
+    }
+  }
+}
+
+/** Modules are loaded on first use; this much real time is not counted as the test's time. */
+const LOADING_MS = 250;
+
+function lastOf({ events }: Stage): number {
+  return events.at(-1)?.at ?? 0;
+}

@@ -1,0 +1,190 @@
+import type { DocumentPath, Positions } from "../lib/document/positions.ts";
+import { readDocument, sortFindings } from "../lib/document/read-document.ts";
+import type { Finding } from "../lib/finding.ts";
+import { suggestion } from "../lib/nearest.ts";
+import type { CatalogEntry } from "../runbook/catalog/load.ts";
+import { allSteps, definitionPath, stepAtPath } from "../runbook/steps.ts";
+import type { OwnCalls } from "./scripted-response.ts";
+import { NODE_CHANGES, type Change } from "./change.ts";
+import { checkResponses, type Problem } from "./check-responses.ts";
+import { castOf } from "./cast.ts";
+import { isGone } from "./shipped-steps.ts";
+import { nodeNames, RunbookTestFile, settingOf, type ClusterSetting, type TestCase } from "./test-file.ts";
+
+export type TestFileReading =
+  { readonly ok: true; readonly file: RunbookTestFile } | { readonly ok: false; readonly findings: readonly Finding[] };
+
+/** `entry` is the runbook beside the test file; undefined if that could not be loaded. */
+type TestFileSource = {
+  readonly file: string;
+  readonly text: string;
+  /** The runbook's id by the file's name. */
+  readonly id: string;
+  readonly entry: CatalogEntry | undefined;
+  readonly own?: OwnCalls;
+};
+
+/** Never throws. Reports every unknown step, node, input and person at once. */
+export function readTestFile({
+  file,
+  text,
+  id,
+  entry,
+  own = { calls: [], exec: [] },
+}: TestFileSource): TestFileReading {
+  const reading = readDocument({ file, text, schema: RunbookTestFile });
+  if (!reading.ok) return reading;
+  const { value, positions } = reading;
+  const problems = [
+    ...ofFile(value, id),
+    ...checkResponses(value, own),
+    ...(entry === undefined ? [] : problemsOf(value, entry)),
+  ];
+  const findings = problems.map((problem) => findingOf(file, problem, positions));
+  return findings.length === 0 ? { ok: true, file: value } : { ok: false, findings: sortFindings(findings) };
+}
+
+function findingOf(file: string, { path, rule, message }: Problem, positions: Positions): Finding {
+  return { file, ...positions.at(path), rule, message };
+}
+
+function ofFile({ runbook, tests }: RunbookTestFile, id: string): readonly Problem[] {
+  const names = tests.map(({ name }) => name);
+  const twice = tests.flatMap(({ name }, index) =>
+    names.indexOf(name) < index
+      ? [
+          {
+            path: ["tests", index, "name"],
+            rule: "duplicate-test",
+            message: `the name "${name}" is another test's already`,
+          },
+        ]
+      : [],
+  );
+  if (runbook === id) return twice;
+  const message = `"${runbook}" is not the runbook of this file; write ${id}, or call the file ${runbook}.test.yaml`;
+  return [{ path: ["runbook"], rule: "file-name", message }, ...twice];
+}
+
+function problemsOf(file: RunbookTestFile, entry: CatalogEntry): readonly Problem[] {
+  const cast = [...castOf(file.people).keys()];
+  const common = settingProblems(file.cluster, ["cluster"], nodeNames(file.cluster));
+  return [
+    ...common,
+    ...inputProblems(file.inputs, ["inputs"], entry),
+    ...file.tests.flatMap((test, index) => ofTest(test, { at: ["tests", index], cast, entry, shared: file.cluster })),
+  ];
+}
+
+type TestContext = {
+  readonly at: DocumentPath;
+  readonly cast: readonly string[];
+  readonly entry: CatalogEntry;
+  readonly shared: ClusterSetting;
+};
+
+function ofTest(test: TestCase, { at, cast, entry, shared }: TestContext): readonly Problem[] {
+  const nodes = nodeNames(settingOf(shared, test.cluster));
+  const step = (path: string, ...rest: DocumentPath): readonly Problem[] => stepProblems(path, [...at, ...rest], entry);
+  const person = (name: string, ...rest: DocumentPath): readonly Problem[] =>
+    nameProblems(name, cast, { path: [...at, ...rest], rule: "unknown-person", what: "person" });
+  const { gates, failures, path = [], cluster } = test.expect;
+  return [
+    ...settingProblems(test.cluster, [...at, "cluster"], nodes),
+    ...inputProblems(test.inputs, [...at, "inputs"], entry),
+    ...person(test.by, "by"),
+    ...test.changes.flatMap(({ when, do: all }, index) => [
+      ...(when === "start" ? [] : step(when, "changes", index, "when")),
+      ...changeProblems(all, [...at, "changes", index, "do"], nodes),
+    ]),
+    ...test.people.flatMap((scene, index) => [
+      ...(isGone(entry, scene.at) ? [] : step(scene.at, "people", index, "at")),
+      ...[scene.by].flat().flatMap((name) => person(name, "people", index, "by")),
+      ...(scene.assign === undefined ? [] : person(scene.assign, "people", index, "assign")),
+    ]),
+    ...path.flatMap((each, index) => (isGone(entry, each) ? [] : step(each, "expect", "path", index))),
+    ...(["reaches", "neverReaches"] as const).flatMap((key) =>
+      (test.expect[key] ?? []).flatMap((each, index) => reachProblems(each, [...at, "expect", key, index], entry)),
+    ),
+    ...gates.flatMap((gate, index) => step(gate.step, "expect", "gates", index, "step")),
+    ...failures.flatMap((failure, index) =>
+      isGone(entry, failure.step) ? [] : step(failure.step, "expect", "failures", index, "step"),
+    ),
+    ...nodeProblems(
+      [cluster?.leader ?? "none", ...(cluster?.sealed ?? []), ...(cluster?.members ?? [])],
+      [...at, "expect", "cluster"],
+      ["none", ...nodes],
+    ),
+  ];
+}
+
+function settingProblems(setting: ClusterSetting, at: DocumentPath, nodes: readonly string[]): readonly Problem[] {
+  return [
+    ...changeProblems(setting.faults, [...at, "faults"], nodes),
+    ...(["unmatched", "renamed", "unconfigured"] as const).flatMap((key) =>
+      nodeProblems(setting[key], [...at, key], nodes),
+    ),
+    ...podProblems(setting.kubernetes, [...at, "kubernetes"], nodes),
+  ];
+}
+
+function changeProblems(
+  changes: readonly Change[] | undefined,
+  at: DocumentPath,
+  nodes: readonly string[],
+): readonly Problem[] {
+  return (changes ?? []).flatMap((change, index) => [
+    ...NODE_CHANGES.flatMap((key) => nodeProblems(change[key], [...at, index, key], nodes)),
+    ...(["upgrade", "certificate", "reseal"] as const).flatMap((key) =>
+      nodeProblems(Object.keys(change[key] ?? {}), [...at, index, key], nodes),
+    ),
+    ...podProblems(change.kubernetes, [...at, index, "kubernetes"], nodes),
+  ]);
+}
+
+function podProblems(given: Change["kubernetes"], at: DocumentPath, nodes: readonly string[]): readonly Problem[] {
+  return (["stranded", "broken", "recreate"] as const).flatMap((key) =>
+    nodeProblems(given?.[key], [...at, key], nodes),
+  );
+}
+
+function nodeProblems(
+  names: readonly string[] | undefined,
+  path: DocumentPath,
+  nodes: readonly string[],
+): readonly Problem[] {
+  return (names ?? []).flatMap((name) => nameProblems(name, nodes, { path, rule: "unknown-node", what: "node" }));
+}
+
+function inputProblems(inputs: object, at: DocumentPath, { runbook }: CatalogEntry): readonly Problem[] {
+  return Object.keys(inputs).flatMap((name) =>
+    nameProblems(name, Object.keys(runbook.inputs), { path: [...at, name], rule: "unknown-input", what: "input" }),
+  );
+}
+
+function stepProblems(path: string, at: DocumentPath, entry: CatalogEntry): readonly Problem[] {
+  if (stepAtPath(entry, path) !== undefined) return [];
+  const known = allSteps(entry).map((each) => each.path);
+  const message = `there is no step "${definitionPath(path)}" in ${entry.runbook.id}${suggestion(path, known)}`;
+  return [{ path: at, rule: "unknown-step", message }];
+}
+
+/** No run has a step with a misplaced round, so `neverReaches` would always hold for it. */
+function reachProblems(path: string, at: DocumentPath, entry: CatalogEntry): readonly Problem[] {
+  const unknown = stepProblems(path, at, entry);
+  if (unknown.length > 0) return unknown;
+  const withoutRounds = path.replaceAll(/\[(?:0|[1-9]\d*)\](?=[.])/gu, (round, index: number) =>
+    "forEach" in (stepAtPath(entry, path.slice(0, index)) ?? {}) ? "" : round,
+  );
+  if (withoutRounds === definitionPath(path)) return [];
+  const message = `"${path}" cannot start: a round goes between a loop and its step, like rolling[0].restart`;
+  return [{ path: at, rule: "unknown-step", message }];
+}
+
+type Named = { readonly path: DocumentPath; readonly rule: string; readonly what: string };
+
+function nameProblems(name: string, known: readonly string[], { path, rule, what }: Named): readonly Problem[] {
+  return known.includes(name)
+    ? []
+    : [{ path, rule, message: `there is no ${what} "${name}"${suggestion(name, known)}` }];
+}

@@ -1,0 +1,157 @@
+import { formatDuration } from "../lib/duration.ts";
+import type { RunEvent } from "../runs/engine/events.ts";
+import { coverageOf, type Coverage } from "./coverage.ts";
+import { describeCrash, evaluateCrash, evaluateExecution, oneLine, textsOf, type Difference } from "./evaluate.ts";
+import type { TestSuite } from "./load-tests.ts";
+import { play, type Performance } from "./play.ts";
+import { withoutShippedSteps } from "./shipped-steps.ts";
+import { crashPoints, type CrashPoint } from "./stage/stage.ts";
+import type { PreparedTest } from "./test-file.ts";
+
+/** A failed play, with everything needed to see why it failed. */
+export type Flop = {
+  /** Where the program was killed; undefined for the play without a crash. */
+  readonly crash: string | undefined;
+  readonly point: CrashPoint | undefined;
+  readonly differences: readonly Difference[];
+  readonly timeline: readonly string[];
+};
+
+type TestResult = {
+  readonly name: string;
+  readonly flops: readonly Flop[];
+  /** How often the program was killed. */
+  readonly crashes: number;
+  /** How many of those plays ended with a call whose effect people had to check. */
+  readonly leftToPeople: number;
+  /** Refusals at steps that a shipped runbook no longer asks. */
+  readonly unchecked?: readonly string[];
+};
+
+export type SuiteResult = {
+  readonly file: string;
+  readonly runbook: string;
+  readonly tests: readonly TestResult[];
+  readonly coverage: Coverage;
+};
+
+type SuiteOptions = {
+  /** Plays each test again for every point at which the program can be killed. */
+  readonly crashEverywhere: boolean;
+  /** Leaves some of those points out; default: none. */
+  readonly choosePoints?: (all: readonly CrashPoint[], result: Performance) => readonly CrashPoint[];
+  readonly wanted: (name: string) => boolean;
+  readonly played?: (result: TestResult) => void;
+};
+
+export async function runSuite(suite: TestSuite, options: SuiteOptions): Promise<SuiteResult> {
+  const tests: TestResult[] = [];
+  const whole: Performance[] = [];
+  for (const prepared of suite.tests.filter(({ test }) => options.wanted(test.name))) {
+    const played = await play(prepared);
+    const result = await resultOf(prepared, played, options);
+    whole.push(played);
+    tests.push(result);
+    options.played?.(result);
+  }
+  const { file, entry } = suite;
+  const coverage = coverageOf(
+    entry,
+    whole.map(({ events }) => events),
+  );
+  return { file, runbook: entry.runbook.id, tests, coverage };
+}
+
+async function resultOf(
+  prepared: PreparedTest,
+  played: Performance,
+  { crashEverywhere, choosePoints = (all) => all }: SuiteOptions,
+): Promise<TestResult> {
+  const { name, expect } = prepared.test;
+  const differences = evaluateExecution(played, withoutShippedSteps(expect, prepared.entry));
+  if (differences.length > 0) {
+    const flop = { crash: undefined, point: undefined, differences, timeline: timelineText(played.events) };
+    return { name, flops: [flop], crashes: 0, leftToPeople: 0 };
+  }
+  const { unchecked = [] } = played;
+  const passed = { name, ...(unchecked.length > 0 && { unchecked }) };
+  if (!crashEverywhere) return { ...passed, flops: [], crashes: 0, leftToPeople: 0 };
+  return { ...passed, ...(await crashAt(choosePoints(crashPoints(played.boundaries), played), prepared, played)) };
+}
+
+async function crashAt(
+  points: readonly CrashPoint[],
+  prepared: PreparedTest,
+  whole: Performance,
+): Promise<Omit<TestResult, "name">> {
+  const flops: Flop[] = [];
+  let leftToPeople = 0;
+  for (const point of points) {
+    const played = await play(prepared, point);
+    const differences = evaluateCrash(played, whole);
+    if (played.leftToPeople) leftToPeople++;
+    if (differences.length === 0) continue;
+    flops.push({ crash: describeCrash(point, played), point, differences, timeline: timelineText(played.events) });
+  }
+  return { flops, crashes: points.length, leftToPeople };
+}
+
+export function testText({ name, flops, crashes, leftToPeople, unchecked = [] }: TestResult): readonly string[] {
+  const killed =
+    crashes === 0 ? "" : ` (killed ${crashes} times${leftToPeople === 0 ? "" : `, ${leftToPeople} left to people`})`;
+  return [
+    `${flops.length === 0 ? "ok    " : "FAILED"} ${name}${killed}`,
+    ...unchecked.map((scene) => `  not checked, because this step is no longer asked here: ${scene}`),
+    ...flops.flatMap(flopText),
+  ];
+}
+
+export function coverageText({ runbook, coverage }: SuiteResult): readonly string[] {
+  const { taken, missed } = coverage;
+  const all = taken.length + missed.length;
+  const head = `${runbook}: ${taken.length} of ${all} branches taken (${percent(coverage)} %)`;
+  return [head, ...missed.map((branch) => `  no test takes ${branch}`)];
+}
+
+/** Rounded down, so that 100 means that no branch was missed. */
+function percent({ taken, missed }: Coverage): number {
+  return Math.floor((100 * taken.length) / Math.max(1, taken.length + missed.length));
+}
+
+function flopText({ crash, differences, timeline }: Flop): readonly string[] {
+  return [
+    ...(crash === undefined ? [] : [`  when sealwatch is killed ${crash}:`]),
+    ...differences.flatMap(differenceText),
+    "  timeline:",
+    ...timeline.map((line) => `    ${line}`),
+  ];
+}
+
+function differenceText({ what, lines }: Difference): readonly string[] {
+  return [`  ${what}:`, ...lines.map((line) => `    ${line}`)];
+}
+
+const LONGEST = 160;
+
+/** One line for each event, with the time since the run began. */
+export function timelineText(events: readonly RunEvent[]): readonly string[] {
+  const start = events[0]?.at ?? 0;
+  return events.map((event) => {
+    const parts = [kindOf(event), stepOf(event), personOf(event), oneLine(textsOf(event).join(" · "))];
+    const text = parts.filter((part) => part !== "").join("  ");
+    return `+${formatDuration(event.at - start).padEnd(7)} ${text.length > LONGEST ? `${text.slice(0, LONGEST - 1)}…` : text}`;
+  });
+}
+
+function kindOf(event: RunEvent): string {
+  return event.type === "StepSucceeded" && event.unexpected === true ? "NotAsExpected" : event.type;
+}
+
+export function stepOf(event: RunEvent): string {
+  if ("step" in event) return event.step;
+  return event.type === "GateOpened" ? event.gate.id : "gate" in event ? event.gate : "";
+}
+
+function personOf(event: RunEvent): string {
+  return "by" in event && event.by !== undefined ? `by ${event.by.name}` : "";
+}

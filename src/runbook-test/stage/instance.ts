@@ -1,0 +1,282 @@
+import type { Action, Check } from "../../actions/action.ts";
+import type { ActionServices, PastRun } from "../../actions/services.ts";
+import { createSnapshotTarget } from "../../backup/snapshot-target.ts";
+import { wait, type Timers } from "../../lib/clock.ts";
+import { silentLogger } from "../../lib/logger.ts";
+import type { RunStore } from "../../runs/runner/ports.ts";
+import { createRunService, type RunningService } from "../../runs/runner/run-service.ts";
+import type { VaultCluster } from "../../vault/cluster.ts";
+import { createVaultCluster } from "../../vault/create-cluster.ts";
+import { nodeNames } from "../test-file.ts";
+import type { ClusterSetting, PreparedTest } from "../test-file.ts";
+import { stagedDiagnosis } from "./diagnosis.ts";
+import { createInProcessTransport } from "./in-process-transport.ts";
+import { stagedKeyServices } from "./key-service.ts";
+import { stagedWorkload } from "./kubernetes.ts";
+import { stagedReadAccess } from "./read-access.ts";
+import { stagedRestoreDrills } from "./restore-drills.ts";
+import { scriptedServices } from "./scripted-services.ts";
+import { createScriptedPrometheus, stagedLastGood, stagedList } from "./services.ts";
+import { TEST_START, type Stage } from "./stage.ts";
+
+/** One life of the program. After it has died, nothing that it started has any further effect. */
+export type Instance = {
+  readonly service: RunningService;
+  /** How many reads and calls are in progress. */
+  readonly busy: () => number;
+  /** How many requests are waiting for a hanging node, on virtual time. */
+  readonly hanging: () => number;
+  readonly died: Promise<void>;
+  /** Ends it like a kill signal. */
+  readonly end: () => void;
+};
+
+type InstanceOptions = {
+  readonly stage: Stage;
+  readonly prepared: PreparedTest;
+  readonly number: number;
+};
+
+/** The instance drives runs only after `service.begin()`. */
+export function createInstance({ stage, prepared, number }: InstanceOptions): Instance {
+  const { entry, compile, checks, actions, setting, test, own } = prepared;
+  const life = createLife();
+  const timers = mortalTimers(stage, life);
+  const { name } = stage;
+  const cluster = createVaultCluster(
+    {
+      name,
+      product: "auto",
+      nodes: stage.cluster.nodes.map((node) => ({ ...node })),
+      tls: {},
+      kubernetes: setting.kubernetes,
+      token: { env: "READING" },
+      operatorToken: { env: "ACTIONS" },
+    },
+    {
+      identityMemory: stage.store.identities,
+      transportFor: (node) =>
+        createInProcessTransport(node, {
+          timers,
+          hangs: life.hangs,
+          died: life.died,
+          isClosed: (at) => stage.cluster.request(at, HEALTH).kind === "refused",
+          certificateOf: stage.cluster.certificateOf,
+          since: TEST_START,
+          carry: async (at, request) => {
+            if (!life.lives()) return undefined;
+            const reply = await stage.carry(at, request);
+            if (reply === undefined) life.end();
+            return life.lives() ? reply : undefined;
+          },
+        }),
+    },
+  );
+  if (setting.balancer === true) showAsBalancer(cluster, setting);
+  let ids = 0;
+  const service = createRunService({
+    store: mortalRuns(stage, life),
+    locks: mortal(stage.store.locks, life),
+    holders: mortal(stage.store.holders, life),
+    holder: `instance-${number}`,
+    services: {
+      ...servicesOf(stage, setting),
+      ...virtualServices(stage, { own, setting }, timers, life),
+      ...stagedDiagnosis(stage, setting, TEST_START),
+    },
+    checks: new Map([...checks].map(([key, check]) => [key, countedCheck(check, life)])),
+    actions: new Map([...actions].map(([key, action]) => [key, countedAction(action, life)])),
+    clusters: new Map([[name, knownAtStart(cluster, stage, setting)]]),
+    clock: stage.time.clock,
+    timers,
+    logger: silentLogger,
+    catalog: () => new Map([[entry.runbook.id, entry]]),
+    compile,
+    ids: { next: (kind) => `${kind}-${++ids}` },
+    site: () => setting,
+    breakGlass: () => test.breakGlass,
+  });
+  return { service, busy: life.busy, hanging: life.hanging, died: life.died, end: life.end };
+}
+
+function mortalTimers({ time }: Stage, life: Life): Timers {
+  return {
+    after: (milliseconds, callback) =>
+      time.timers.after(milliseconds, () => {
+        if (life.lives()) callback();
+      }),
+  };
+}
+
+/** A run begins with the product known, as on a server that saw the cluster before its faults. Checks query the nodes. */
+function knownAtStart(cluster: VaultCluster, { events }: Stage, { product = "openbao" }: ClusterSetting): VaultCluster {
+  return { ...cluster, product: async (options) => (events.length === 0 ? product : await cluster.product(options)) };
+}
+
+function showAsBalancer({ oneAddress, nodes: [node] }: VaultCluster, setting: ClusterSetting): void {
+  const hasRaft = (setting.storage ?? "raft") === "raft";
+  oneAddress?.recall(
+    node && { address: node.address, hasRaft, size: nodeNames(setting).length, self: undefined, peers: [] },
+  );
+}
+
+const HEALTH = {
+  method: "GET",
+  path: "sys/health",
+  query: new URLSearchParams(),
+  token: undefined,
+  forwardingForbidden: false,
+  body: {},
+};
+
+type Life = {
+  readonly lives: () => boolean;
+  readonly end: () => void;
+  readonly died: Promise<void>;
+  /** Never settles: a dead program waits for this. */
+  readonly never: () => Promise<never>;
+  readonly busy: () => number;
+  readonly hanging: () => number;
+  readonly hangs: () => () => void;
+  readonly work: <T>(task: () => Promise<T>) => Promise<T>;
+};
+
+function createLife(): Life {
+  const { promise: died, resolve } = Promise.withResolvers<void>();
+  let living = true;
+  let busy = 0;
+  let hanging = 0;
+  return {
+    lives: () => living,
+    end: () => {
+      living = false;
+      resolve();
+    },
+    died,
+    never: async () => await new Promise<never>(() => {}),
+    busy: () => (living ? busy : 0),
+    hanging: () => hanging,
+    hangs: () => {
+      hanging++;
+      return () => void hanging--;
+    },
+    work: async (task) => {
+      busy++;
+      try {
+        return await task();
+      } finally {
+        busy--;
+      }
+    },
+  };
+}
+
+function mortalRuns({ store: { runs }, appended }: Stage, life: Life): RunStore {
+  return {
+    ...mortal(runs, life),
+    watch: runs.watch,
+    append: async (runId, expected, events, summary) => {
+      if (!life.lives()) await life.never();
+      await runs.append(runId, expected, events, summary);
+      if (await appended(events)) life.end();
+      if (!life.lives()) await life.never();
+    },
+  };
+}
+
+/** Wraps a port so that a dead program's calls never settle, including those already in progress. */
+function mortal<T extends object>(port: T, life: Life): T {
+  const methods = Object.entries(port).map(([name, method]) => [
+    name,
+    async (...given: readonly unknown[]) => {
+      if (!life.lives()) return await life.never();
+      const result = await (method as (...all: readonly unknown[]) => unknown)(...given);
+      return life.lives() ? result : await life.never();
+    },
+  ]);
+  return Object.fromEntries(methods) as T;
+}
+
+function countedCheck(check: Check, { work }: Life): Check {
+  return { ...check, read: async (...given) => await work(async () => await check.read(...given)) };
+}
+
+function countedAction(action: Action, { work }: Life): Action {
+  return {
+    ...action,
+    preconditions: async (...given) => await work(async () => await action.preconditions(...given)),
+    perform: async (...given) => await work(async () => await action.perform(...given)),
+    probe: async (...given) => await work(async () => await action.probe(...given)),
+  };
+}
+
+/** Replaces the services that would use the real machine: pauses take virtual time, connections stay in the process. */
+function virtualServices(
+  stage: Stage,
+  { own, setting }: Pick<PreparedTest, "own" | "setting">,
+  timers: Timers,
+  life: Life,
+): ActionServices {
+  const pause: ActionServices["pause"] = async (milliseconds, { signal }) => {
+    const goesOn = life.hangs();
+    await Promise.race([wait(milliseconds, timers, signal), life.died]);
+    goesOn();
+    if (!life.lives()) await life.never();
+  };
+  const die = async (): Promise<never> => {
+    life.end();
+    return await life.never();
+  };
+  return {
+    ...scriptedServices(own, { stage, pause, die }),
+    restoreDrills: stagedRestoreDrills(setting, { stage, die }),
+    workload: () => stage.cluster.kubernetes && stagedWorkload(stage.cluster.kubernetes, { send: stage.send, die }),
+    pause,
+    keyServices: stagedKeyServices(stage.cluster.kmsKey, TEST_START),
+    readAccess: stagedReadAccess(stage.cluster.ownToken),
+    connectPort: async (address) => {
+      const reached = stage.cluster.connects(address);
+      return { reached, milliseconds: 1, failure: reached ? "" : "nothing listens there (connection refused)" };
+    },
+  };
+}
+
+function servicesOf({ name, snapshots, time }: Stage, setting: ClusterSetting): ActionServices {
+  const { backup, prometheus, runs = [] } = setting;
+  const at = backup === undefined ? undefined : TEST_START - backup;
+  return {
+    backups: {
+      newest: async () => ({
+        found: at === undefined ? undefined : { destination: "nightly", at, intervalMs: 86_400_000 },
+        leftOut: [],
+      }),
+    },
+    ...(snapshots === undefined ? {} : { snapshots: createSnapshotTarget(new Map([[name, snapshots]])) }),
+    ...(prometheus === undefined ? {} : { prometheus: createScriptedPrometheus(prometheus, time.clock) }),
+    ...(snapshots === undefined ? {} : { findLastGood: stagedLastGood(setting, snapshots, at) }),
+    investigations: {
+      find: async (wanted, list) => stagedList(setting, { cluster: wanted, name: list, testStart: TEST_START }),
+    },
+    runs: {
+      of: async function* ({ runbook }) {
+        yield* runs.filter((run) => run.runbook === runbook).map(pastRun);
+      },
+    },
+  };
+}
+
+function pastRun(
+  { age, outcome, called = [], by }: NonNullable<ClusterSetting["runs"]>[number],
+  index: number,
+): PastRun {
+  const startedAt = TEST_START - age;
+  return {
+    id: `earlier-${index}`,
+    startedBy: by,
+    startedAt,
+    endedAt: outcome === "open" ? undefined : startedAt,
+    outcome: outcome === "open" ? "" : outcome,
+    drill: false,
+    calls: called.map((action) => ({ action, at: startedAt })),
+  };
+}

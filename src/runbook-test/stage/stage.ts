@@ -1,0 +1,305 @@
+import { actionPolicies, readingPolicyFor } from "../../actions/policy.ts";
+import type { SnapshotStore } from "../../backup/snapshot-target.ts";
+import type { Timestamp } from "../../lib/clock.ts";
+import { mergePolicy } from "../../lib/vault-policy.ts";
+import type { RunEvent } from "../../runs/engine/events.ts";
+import { createMemoryStore } from "../../runs/store/sqlite/open.ts";
+import type { LocalStore } from "../../runs/store/store.ts";
+import type { SimulatedRequest } from "../../sandbox/vault/node-server.ts";
+import type { Change } from "../change.ts";
+import type { ChangeAt, PreparedTest } from "../test-file.ts";
+import { TOKENS, type Reply } from "./in-process-transport.ts";
+import { createScript, type Script } from "./script.ts";
+import { scriptedRequest } from "./scripted-vault.ts";
+import { createMemorySnapshots } from "./services.ts";
+import { createStagedCluster, type StagedCluster } from "./simulated-cluster.ts";
+import { createVirtualTime, type VirtualTime } from "./virtual-time.ts";
+
+/** When every test begins: 2026-01-01 00:00 UTC. */
+export const TEST_START: Timestamp = Date.UTC(2026, 0, 1);
+
+/** Faults are this old when the run begins, so that every node has noticed them. */
+const SINCE_MS = 60_000;
+
+/** A call that arrived at a node, a service or a program, and so may have changed something. */
+export type StagedCall = {
+  /** `vault.step-down on vault-0`; a path in place of the action when no step had requested it. A custom call is filled in. */
+  readonly text: string;
+  /** Step, action and path of a call that must not happen twice; undefined if the action may be repeated. */
+  readonly once: string | undefined;
+  readonly at: Timestamp;
+};
+
+/** Lets a call reach its target. `arrived` is undefined if it did not; `target` tells the requests of one step apart. */
+type Arrive<T> = (attempt: Attempted | undefined) => {
+  readonly reply: T;
+  readonly arrived: { readonly text: string; readonly target: string } | undefined;
+};
+
+/** Everything in a play except the program, and so everything that survives a crash. */
+export type Stage = {
+  readonly time: VirtualTime;
+  readonly store: LocalStore;
+  readonly cluster: StagedCluster;
+  readonly script: Script;
+  readonly name: string;
+  /** Undefined if the test configures no destination for snapshots. */
+  readonly snapshots: SnapshotStore | undefined;
+  readonly events: readonly RunEvent[];
+  readonly calls: readonly StagedCall[];
+  readonly crashed: () => boolean;
+  /** The type of the last event that was stored before the crash. */
+  readonly lastEvent: () => string | undefined;
+  /** The step whose call may have been in progress at the crash, if nothing may be able to tell what it did. */
+  readonly diedInCallOf: () => string | undefined;
+  readonly appends: () => readonly (readonly RunEvent[])[];
+  readonly leftCalls: () => number;
+  /** How many of a dead program's calls have not reached the cluster yet. */
+  readonly underWay: () => number;
+  /** How many changes to the cluster are scheduled for later. */
+  readonly pendingChanges: () => number;
+  /** Called after each append. Returns true if the program dies at this point. */
+  readonly appended: (events: readonly RunEvent[]) => Promise<boolean>;
+  /** Delivers a request to a node. Returns undefined if the program dies at this point. */
+  readonly carry: (node: string, request: SimulatedRequest) => Promise<Reply | undefined>;
+  /** Sends a call that changes something. Returns undefined if the program dies at this point. */
+  readonly send: <T>(arrive: Arrive<T>) => Promise<T | undefined>;
+  /** A counter that rises with everything that happens, so that the executor can detect when the test is idle. */
+  readonly activity: () => number;
+};
+
+/**
+ * Where the process is killed: right after an append, or after a call has been sent. That call then never arrives
+ * (`lost`), takes effect but loses its response (`answered`), or arrives long after the crash (`late`).
+ */
+export type CrashPoint =
+  | { readonly kind: "append"; readonly number: number }
+  | { readonly kind: "call"; readonly number: number; readonly fate: CallFate };
+
+const CALL_FATES = ["lost", "answered", "late"] as const;
+
+type CallFate = (typeof CALL_FATES)[number];
+
+/** How many appends and calls a play had: each is a point at which it can crash. */
+export type Boundaries = { readonly appends: number; readonly calls: number };
+
+export function crashPoints({ appends, calls }: Boundaries): readonly CrashPoint[] {
+  const after = (count: number): readonly number[] => Array.from({ length: count }, (_, index) => index + 1);
+  return [
+    ...after(appends).map((number): CrashPoint => ({ kind: "append", number })),
+    ...after(calls).flatMap((number) => CALL_FATES.map((fate): CrashPoint => ({ kind: "call", number, fate }))),
+  ];
+}
+
+export async function openStage(prepared: PreparedTest, crash: CrashPoint | undefined): Promise<Stage> {
+  const { setting, entry, checks, actions } = prepared;
+  const time = createVirtualTime(TEST_START - SINCE_MS);
+  const cluster = createStagedCluster(setting, time.clock);
+  const sources = { runbooks: [entry.runbook, ...Object.values(entry.included)], checks, actions };
+  cluster.permit(TOKENS.reading, readingPolicyFor(sources));
+  cluster.permit(TOKENS.actions, mergePolicy(actionPolicies(sources).flatMap(({ rules }) => rules)));
+  const stage = new StageState({ prepared, crash, time, cluster, store: createMemoryStore() });
+  await cluster.kubernetes?.change(setting.kubernetes ?? {});
+  await stage.change(setting.faults ?? []);
+  cluster.now();
+  time.pass(SINCE_MS);
+  return stage;
+}
+
+type Parts = Pick<Stage, "time" | "cluster" | "store"> & {
+  readonly prepared: PreparedTest;
+  readonly crash: CrashPoint | undefined;
+};
+type Attempted = Extract<RunEvent, { type: "StepAttempted" }>;
+
+class StageState implements Stage {
+  readonly time: VirtualTime;
+  readonly store: LocalStore;
+  readonly cluster: StagedCluster;
+  readonly script: Script;
+  readonly name: string;
+  readonly snapshots: SnapshotStore | undefined;
+  readonly events: RunEvent[] = [];
+  readonly calls: StagedCall[] = [];
+  readonly #actions: PreparedTest["actions"];
+  readonly #crash: CrashPoint | undefined;
+  #waiting: readonly ChangeAt[];
+  #pending = 0;
+  #underWay = 0;
+  readonly #appends: (readonly RunEvent[])[] = [];
+  #left = 0;
+  #activity = 0;
+  #crashed = false;
+  #lastEvent: string | undefined;
+  #diedInCallOf: string | undefined;
+  #attempt: Attempted | undefined;
+
+  constructor({ prepared, crash, time, store, cluster }: Parts) {
+    this.time = time;
+    this.store = store;
+    this.cluster = cluster;
+    this.script = createScript(prepared.own);
+    this.script.add(prepared.answers);
+    const { name = "prod", snapshots } = prepared.setting;
+    this.name = name;
+    this.snapshots = snapshots === undefined ? undefined : createMemorySnapshots(snapshots);
+    this.#actions = prepared.actions;
+    this.#waiting = prepared.test.changes;
+    this.#crash = crash;
+  }
+
+  crashed = (): boolean => this.#crashed;
+  diedInCallOf = (): string | undefined => this.#diedInCallOf;
+  lastEvent = (): string | undefined => this.#lastEvent;
+  appends = (): readonly (readonly RunEvent[])[] => this.#appends;
+  leftCalls = (): number => this.#left;
+  underWay = (): number => this.#underWay;
+  pendingChanges = (): number => this.#pending;
+  activity = (): number => this.#activity;
+
+  appended = async (events: readonly RunEvent[]): Promise<boolean> => {
+    this.#activity++;
+    this.#appends.push(events);
+    this.events.push(...events);
+    for (const event of events) {
+      if (event.type === "StepAttempted") this.#attempt = event;
+      this.script.follow(event);
+      await this.#react(momentsOf(event, this.events));
+    }
+    return this.#diesAt("append", this.#appends.length) !== undefined;
+  };
+
+  carry = async (node: string, request: SimulatedRequest): Promise<Reply | undefined> => {
+    this.#activity++;
+    const scripted = scriptedRequest(this.script, request);
+    const sendRequest = (): Reply => scripted?.request(this.cluster, node) ?? this.cluster.request(node, request);
+    if (!changes(request)) return sendRequest();
+    return await this.send((attempt) => {
+      const reply = sendRequest();
+      if (reply.kind !== "answer" || reply.fault === "drop-before") return { reply, arrived: undefined };
+      const { method, path } = request;
+      const text = scripted?.text ?? `${attempt?.plan.call.name ?? `${method} ${path}`} on ${node}`;
+      return { reply, arrived: { text, target: path } };
+    });
+  };
+
+  send = async <T>(arrive: Arrive<T>): Promise<T | undefined> => {
+    this.#activity++;
+    this.#left++;
+    const attempt = this.#attempt;
+    await this.#reactToCall("called");
+    const dies = this.#diesAt("call", this.#left);
+    if (dies?.kind === "call" && dies.fate === "lost") return undefined;
+    if (dies?.kind === "call" && dies.fate === "late") {
+      const left = (attempt?.attempt.deadline ?? 0) - this.time.clock.now();
+      this.#underWay++;
+      this.time.timers.after(Math.max(0, left - 1000), () => {
+        this.#underWay--;
+        void this.#reach(arrive, attempt);
+      });
+      return undefined;
+    }
+    const reply = await this.#reach(arrive, attempt);
+    return dies === undefined ? reply : undefined;
+  };
+
+  /** A late call belongs to the attempt that sent it; the run may be at another step by then. */
+  async #reach<T>(arrive: Arrive<T>, attempt: Attempted | undefined): Promise<T> {
+    const { reply, arrived } = arrive(attempt);
+    if (arrived === undefined) return reply;
+    const once = this.#isOnce(attempt) ? `${attempt?.step} ${attempt?.plan.call.name} ${arrived.target}` : undefined;
+    this.calls.push({ text: arrived.text, once, at: this.time.clock.now() });
+    await this.#reactToCall("answered");
+    return reply;
+  }
+
+  async #reactToCall(is: "called" | "answered"): Promise<void> {
+    if (this.#attempt !== undefined) await this.#react([{ step: this.#attempt.step, is }]);
+  }
+
+  #isOnce(attempt: Attempted | undefined): boolean {
+    const name = attempt?.plan.call.name;
+    return name !== undefined && this.#actions.get(name)?.effect === "once";
+  }
+
+  #diesAt(kind: CrashPoint["kind"], number: number): CrashPoint | undefined {
+    if (this.#crashed || this.#crash?.kind !== kind || this.#crash.number !== number) return undefined;
+    this.#crashed = true;
+    this.#lastEvent = this.events.at(-1)?.type;
+    const inCall = kind === "call" || this.#lastEvent === "StepAttempted";
+    if (inCall && (this.#isOnce(this.#attempt) || this.script.currentCall() !== undefined))
+      this.#diedInCallOf = this.#attempt?.step;
+    return this.#crash;
+  }
+
+  async #react(moments: readonly Moment[]): Promise<void> {
+    const due = this.#waiting.filter(({ when, is }) =>
+      moments.some((moment) => moment.step === when && moment.is === is),
+    );
+    this.#waiting = this.#waiting.filter((change) => !due.includes(change));
+    for (const { after, do: all } of due) {
+      if (after === undefined) await this.change(all);
+      else this.#later(after, all);
+    }
+  }
+
+  #later(after: number, all: readonly Change[]): void {
+    this.#pending++;
+    this.time.timers.after(after, () => {
+      this.#pending--;
+      void this.change(all);
+    });
+  }
+
+  async change(all: readonly Change[]): Promise<void> {
+    this.#activity++;
+    for (const change of all) {
+      await this.cluster.change(change);
+      if (change.answers !== undefined) this.script.add(change.answers);
+      if (change.lock === "taken") await this.store.locks.acquire(this.name, ANOTHER, this.time.clock.now());
+      if (change.lock === "free") await this.store.locks.release(this.name, ANOTHER);
+    }
+  }
+}
+
+/** Holds the cluster's lock after `lock: taken`. */
+const ANOTHER = "another-run";
+
+type Moment = { readonly step: string; readonly is: ChangeAt["is"] };
+
+function isGuarded(event: RunEvent | undefined): boolean {
+  return event?.type === "CheckRequested" && event.guard !== undefined;
+}
+
+function momentsOf(event: RunEvent, all: readonly RunEvent[]): readonly Moment[] {
+  switch (event.type) {
+    case "RunStarted":
+      return [{ step: "start", is: "begun" }];
+    case "StepStarted":
+      // Nobody can act on an instruction before the diagnosis has evaluated it.
+      return isGuarded(all[all.lastIndexOf(event) + 1]) ? [] : [{ step: event.step, is: "begun" }];
+    case "ManualBegun":
+      return [{ step: event.step, is: "begun" }];
+    case "GateOpened":
+      return [{ step: event.gate.step, is: "gate" }];
+    case "GateAgreed": {
+      const opened = all.findLast((each) => each.type === "GateOpened" && each.gate.id === event.gate);
+      return opened?.type === "GateOpened" ? [{ step: opened.gate.step, is: "agreed" }] : [];
+    }
+    case "StepSucceeded":
+    case "StepFailed":
+    case "StepStuck":
+    case "StepSkipped":
+      return [{ step: event.step, is: "ended" }];
+    default:
+      return [];
+  }
+}
+
+/**
+ * The token for actions is used for calls that change something, and for two that do not: the capability check, and the
+ * renewal that is part of a revocation.
+ */
+function changes({ token, path }: SimulatedRequest): boolean {
+  return token === TOKENS.actions && path !== "sys/capabilities-self" && path !== "auth/token/renew-accessor";
+}

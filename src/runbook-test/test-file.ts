@@ -1,0 +1,334 @@
+import { z } from "zod";
+import type { Action, Check } from "../actions/action.ts";
+import { KeyHolders, ServerCommands } from "../config/sections/site.ts";
+import { DANGERS } from "../lib/danger.ts";
+import { FAILURE_REASONS } from "../lib/failure.ts";
+import { REVOCATION_LIST_NAME } from "../lib/revocation-list.ts";
+import { Role, type Actor } from "../people/access/person.ts";
+import type { CatalogEntry } from "../runbook/catalog/load.ts";
+import { Duration } from "../runbook/schema.ts";
+import { REFUSALS } from "../runs/engine/commands.ts";
+import type { CompileRun } from "../runs/runner/timeline.ts";
+import { hasHa, STORAGES } from "../sandbox/vault/state.ts";
+import { ScriptedResponse, type OwnCalls } from "./scripted-response.ts";
+import { Change, KeySetting } from "./change.ts";
+import { KubernetesSetting } from "./kubernetes-setting.ts";
+
+const NonEmptyText = z.string().min(1);
+const StepPath = z
+  .string()
+  .regex(
+    /^[$a-z][a-z0-9_]*(?:\[\d+\])?(?:[.][a-z][a-z0-9_]*(?:\[\d+\])?)*$/u,
+    "a step like remove or rolling[0].restart",
+  );
+
+/** An earlier run, as `run.latest` and the diagnosis find it. */
+const EarlierRun = z.strictObject({
+  runbook: NonEmptyText.describe("Id of its runbook."),
+  age: Duration.describe("How long before the test it began, and made its calls."),
+  outcome: z.enum(["open", "resolved", "stopped", "failed", "aborted"]).describe("How it ended, or `open`."),
+  called: z.array(NonEmptyText).optional().describe("Actions that it called; default: none."),
+  by: NonEmptyText.default("bob").describe("Who started it; default: bob."),
+});
+
+/** A revocation list whose tokens exist in the simulated cluster. */
+const RevocationListSetting = z.strictObject({
+  name: z.string().regex(REVOCATION_LIST_NAME, "the name of a list").describe("What steps call it."),
+  tokens: z.int().min(0).max(200).default(1).describe("How many live tokens it lists."),
+  ended: z.int().min(0).max(200).default(0).describe("How many more it lists that have ended since it was made."),
+  unresolved: z.int().min(0).default(0).describe("Accessors for which no live token was found."),
+  age: Duration.optional().describe("How long ago it was made; default: at once."),
+});
+
+/** The simulated cluster at the start of a test. */
+export const ClusterSetting = z.strictObject({
+  name: NonEmptyText.optional().describe("Its name: what inputs and phrases say; default: prod."),
+  product: z
+    .enum(["openbao", "vault"])
+    .optional()
+    .describe("Which product is simulated where the two differ; default: openbao."),
+  nodes: z
+    .union([z.int().min(1).max(9), z.array(NonEmptyText).min(1).max(9)], "a number of nodes, or a list of their names")
+    .optional()
+    .describe("How many nodes (vault-0, vault-1 …), or their names; default: 3."),
+  storage: z
+    .enum(STORAGES)
+    .optional()
+    .describe("Where it keeps its data; `file` and `inmem` are one server alone; default: raft."),
+  balancer: z.boolean().optional().describe("The one node that is not `unconfigured` stands for a load balancer."),
+  nonVoters: z.array(z.string()).optional().describe("The nodes that are permanent non-voters."),
+  version: NonEmptyText.optional().describe("Version of all nodes; default: 2.7.2, of `vault` 1.21.2."),
+  seal: NonEmptyText.optional().describe(
+    "Type of the seal; all but `shamir`, the default, unseal by themselves while the KMS works.",
+  ),
+  sealSays: NonEmptyText.optional().describe(
+    "Type that the nodes name instead, as old servers name that of their recovery keys.",
+  ),
+  shares: z.int().min(1).max(10).optional().describe("The number of key shares; default: 5."),
+  threshold: z.int().min(1).max(10).optional().describe("The number of key shares needed to unseal; default: 3."),
+  commands: ServerCommands.optional().describe("As `commands` of a cluster in the configuration."),
+  keyHolders: KeyHolders.optional().describe("As `keyHolders` of a cluster in the configuration."),
+  electionTakes: Duration.optional().describe("How long the cluster has no leader after losing one; default: 0."),
+  votesAfter: Duration.optional().describe("How long a joining node stays a non-voter; default: 0."),
+  unmatched: z
+    .array(NonEmptyText)
+    .optional()
+    .describe("Nodes that no member of raft can be matched to: raft has another id and another address."),
+  renamed: z
+    .array(NonEmptyText)
+    .optional()
+    .describe("Nodes whose id in raft the configuration does not know: they are found by their address."),
+  unconfigured: z
+    .array(NonEmptyText)
+    .optional()
+    .describe("Members of raft that the configuration does not name at all."),
+  namespaces: z
+    .record(NonEmptyText, z.enum(["unsealed", "sealed", "locked"]))
+    .optional()
+    .describe("Namespaces by their path, such as `team/sub`. The id of a lease in one begins with that path."),
+  leases: z.array(NonEmptyText).optional().describe("The ids of the existing leases; default: none."),
+  snapshots: z
+    .array(NonEmptyText)
+    .nullable()
+    .transform((names) => names ?? undefined)
+    .optional()
+    .describe(
+      "A backup destination that holds valid ones of these names; without it, or with `null`, none is configured.",
+    ),
+  damagedSnapshots: z
+    .array(NonEmptyText)
+    .optional()
+    .describe("Newer files beside `snapshots` that `backup.last-good` passes over; default: none."),
+  backup: Duration.optional().describe("How old the newest backup is; without it none is known."),
+  kmsKey: KeySetting.optional().describe("A key of `kmsKeys`, named unseal; without it none is configured."),
+  kubernetes: KubernetesSetting.optional().describe(
+    "The nodes are the pods of the StatefulSet `vault`; without it Kubernetes is not configured.",
+  ),
+  runs: z.array(EarlierRun).optional().describe("Earlier runs of other runbooks on it, newest first; default: none."),
+
+  lists: z
+    .array(RevocationListSetting)
+    .optional()
+    .describe("Lists of tokens to revoke that an investigation made; default: none."),
+  restoreDrill: z
+    .strictObject({
+      fails: NonEmptyText.optional().describe("Why a drill fails; default: it passes."),
+      last: z
+        .strictObject({
+          age: Duration.describe("How long ago it began."),
+          fails: NonEmptyText.optional().describe("Why it failed; default: it passed."),
+        })
+        .optional()
+        .describe("The drill before this test; default: none."),
+    })
+    .optional()
+    .describe("How restore drills end. None starts a server."),
+  prometheus: z
+    .array(
+      z.strictObject({
+        query: NonEmptyText.describe("Part of the query; the first that fits answers."),
+        values: z
+          .union([z.array(z.number()).min(1), z.literal("fails")], "a list of numbers, or `fails`")
+          .describe("Oldest first, spread over the queried range; or `fails` to make the query fail."),
+      }),
+    )
+    .optional()
+    .describe("What Prometheus answers; nothing to other queries. Without it none is configured."),
+  faults: z
+    .array(Change)
+    .optional()
+    .describe("What is wrong when the run begins, in order. It began a minute earlier, so every node has noticed."),
+});
+
+/** A change to the cluster in the middle of a run. */
+const ChangeAt = z.strictObject({
+  when: StepPath.or(z.literal("start")).describe("The step, or `start`."),
+  is: z
+    .enum(["begun", "gate", "agreed", "called", "answered", "ended"])
+    .default("begun")
+    .describe(
+      "The moment in the step: it begins, its gate opens, people have agreed, its call is sent, the call has reached a node, it ends.",
+    ),
+  after: Duration.optional().describe("The delay after that moment; default: at once."),
+  do: z.array(Change).min(1).describe("What changes, in order."),
+});
+
+/** What a person can do at a step; a scene has exactly one of these. */
+const DEEDS = {
+  approve: z
+    .union([z.literal(true), NonEmptyText], "true, or the phrase that is typed")
+    .optional()
+    .describe("Approves the gate; a text is the phrase that the approver types."),
+  reject: NonEmptyText.optional().describe("Rejects the gate, with this reason."),
+  expire: z.literal(true).optional().describe("Nobody answers, and the gate expires."),
+  breakGlass: NonEmptyText.optional().describe("Passes the gate alone, with this reason and the correct phrase."),
+  confirm: z.literal(true).optional().describe("Says that the manual work is done."),
+  answer: z
+    .union([NonEmptyText, z.number(), z.boolean()], "text, a number, true or false")
+    .optional()
+    .describe("Answers what is asked."),
+  retry: z
+    .union([z.literal(true), NonEmptyText], "true, or the reason")
+    .optional()
+    .describe("Retries the step."),
+  reopen: z.literal(true).optional().describe("Says that the call is needed although the alert is resolved."),
+  skip: NonEmptyText.optional().describe("Skips the step, with this reason."),
+  markDone: NonEmptyText.optional().describe("Says that a call of unknown outcome took effect, and how they know."),
+  abort: NonEmptyText.optional().describe("Aborts the run, with this reason."),
+  note: NonEmptyText.optional().describe("Adds a note to the timeline."),
+  assign: NonEmptyText.optional().describe("Puts a person in charge."),
+  breakLock: NonEmptyText.optional().describe("Breaks the cluster's lock, with this reason."),
+  alert: z.enum(["firing", "resolved"]).optional().describe("Alertmanager reports this status for the run's alert."),
+};
+
+export type Deed = keyof typeof DEEDS;
+const DEED_NAMES = Object.keys(DEEDS) as readonly Deed[];
+
+/** What a person does when the run has reached a step. */
+const Scene = z
+  .strictObject({
+    at: StepPath.describe("The step that the run has reached."),
+    by: z
+      .union([NonEmptyText, z.array(NonEmptyText).min(1)], "a person, or a list of people")
+      .default("starter")
+      .describe("Who does it; several people do it one after the other."),
+    after: Duration.optional().describe(
+      "The delay after the run reaches the step, whether or not it is waiting; default: as soon as it waits.",
+    ),
+    ...DEEDS,
+    refused: z
+      .enum(REFUSALS)
+      .optional()
+      .describe("The request must be refused for this reason, leaving the run unchanged."),
+  })
+  .refine((scene) => deedsOf(scene).length === 1, {
+    error: `exactly one of ${DEED_NAMES.join(", ")} is wanted`,
+  });
+
+const GateSeen = z.strictObject({
+  step: StepPath.describe("The step that it was opened for."),
+  danger: z.enum(DANGERS).optional(),
+  approvals: z.int().optional().describe("How many people were needed."),
+  outcome: z.enum(["agreed", "broken", "rejected", "expired", "voided"]),
+});
+
+const Failed = z.strictObject({ step: StepPath, reason: z.enum(FAILURE_REASONS) });
+
+/** The expected state of the simulated cluster at the end. */
+const ClusterEnd = z.strictObject({
+  leader: NonEmptyText.optional().describe("Name of the active node, or `none`."),
+  members: z.array(NonEmptyText).optional().describe("Names of raft's members, in any order."),
+  sealed: z.array(NonEmptyText).optional().describe("Names of the sealed nodes, in any order."),
+});
+
+const Expectation = z.strictObject({
+  path: z
+    .array(StepPath)
+    .optional()
+    .describe(
+      "All steps that began, in order; those that were not needed are left out. The steps inside an `include` may be left out, all or none; those inside a shipped runbook are not compared.",
+    ),
+  reaches: z
+    .array(StepPath)
+    .optional()
+    .describe("Steps that must begin, in any order. A step of a loop without its round may begin in any round."),
+  neverReaches: z
+    .array(StepPath)
+    .optional()
+    .describe("Steps that must not begin. A step of a loop without its round must not begin in any round."),
+  outcome: z.enum(["resolved", "stopped", "failed", "aborted", "planned"]).describe("How the run ended."),
+  calls: z
+    .array(NonEmptyText)
+    .default([])
+    .describe(
+      "Changing calls that arrived, in order: `vault.step-down on vault-0`, or a call of one's own filled in: `POST database/rotate-root/orders`.",
+    ),
+  gates: z.array(GateSeen).default([]).describe("Gates that were opened, in order."),
+  failures: z.array(Failed).default([]).describe("Steps that failed, in order, as often as they did."),
+  says: z.array(NonEmptyText).default([]).describe("Text that people saw; runs of white space count as one space."),
+  saysNot: z.array(NonEmptyText).default([]).describe("Text that nobody saw."),
+  commands: z.array(NonEmptyText).optional().describe("Commands that were shown, in order, as far as this list goes."),
+  cluster: ClusterEnd.optional(),
+});
+
+const Person = z.strictObject({ role: Role, groups: z.array(NonEmptyText).default([]) });
+
+const Inputs = z.record(z.string(), z.union([z.string(), z.number(), z.boolean()]));
+
+const TestCase = z.strictObject({
+  name: NonEmptyText.describe("A sentence about what happens."),
+  cluster: ClusterSetting.prefault({}).describe("What differs from the file's `cluster`."),
+  inputs: Inputs.default({}).describe("What differs from the file's `inputs`."),
+  answers: z.array(ScriptedResponse).default([]).describe("Answers that go before the file's `answers`."),
+  by: NonEmptyText.default("starter").describe("Who starts the run."),
+  alert: z.boolean().default(false).describe("The run is started from a firing alert."),
+  dryRun: z.boolean().default(false).describe("Reads and plans only."),
+  breakGlass: Role.optional().describe("The role that may pass gates alone; default: break-glass is off."),
+  changes: z.array(ChangeAt).default([]).describe("How the world changes while the run goes on."),
+  people: z.array(Scene).default([]).describe("Who does what, in this order."),
+  expect: Expectation,
+});
+
+/** `<runbook>.test.yaml`, beside `<runbook>.yaml`: clusters, people, and what the runbook must do with them. */
+export const RunbookTestFile = z.strictObject({
+  runbook: NonEmptyText.describe("Id of the runbook; the file is named after it."),
+  config: NonEmptyText.optional().describe(
+    "The configuration that declares the runbook's own calls, relative to this file. Only `calls` and `exec` are read.",
+  ),
+  cluster: ClusterSetting.prefault({}).describe("The cluster of every test."),
+  inputs: Inputs.default({}).describe("The inputs of every test."),
+  answers: z
+    .array(ScriptedResponse)
+    .default([])
+    .describe("What calls of one's own, programs and HTTP probes answer in every test; the first that fits counts."),
+  people: z
+    .record(z.string().regex(/^[a-z][a-z0-9_-]*$/u, "a lower-case name"), Person)
+    .default({})
+    .describe("People besides starter (responder), approver and second (approvers), admin and viewer."),
+  tests: z.array(TestCase).min(1),
+});
+
+export type ClusterSetting = z.infer<typeof ClusterSetting>;
+export type Scene = z.infer<typeof Scene>;
+export type ChangeAt = z.infer<typeof ChangeAt>;
+export type TestCase = z.infer<typeof TestCase>;
+export type Expectation = z.infer<typeof Expectation>;
+export type RunbookTestFile = z.infer<typeof RunbookTestFile>;
+
+export function deedsOf(scene: Readonly<Partial<Record<Deed, unknown>>>): readonly Deed[] {
+  return DEED_NAMES.filter((name) => scene[name] !== undefined);
+}
+
+/** For editors; draft 2020-12. */
+export function runbookTestJsonSchema(): Readonly<Record<string, unknown>> {
+  const { $schema, ...schema } = z.toJSONSchema(RunbookTestFile, { io: "input" });
+  return { $schema, title: "sealwatch runbook test", ...schema };
+}
+
+/** A test's own settings override those of its file. */
+export function settingOf(shared: ClusterSetting, own: ClusterSetting): ClusterSetting {
+  return { ...shared, ...own };
+}
+
+/** Without raft there is a single node. */
+export function nodeNames({ storage = "raft", nodes = hasHa(storage) ? 3 : 1 }: ClusterSetting): readonly string[] {
+  return typeof nodes === "number" ? Array.from({ length: nodes }, (_, index) => `vault-${index}`) : nodes;
+}
+
+/** A test that is ready to be played any number of times. */
+export type PreparedTest = {
+  readonly test: TestCase;
+  readonly entry: CatalogEntry;
+  readonly setting: ClusterSetting;
+  readonly inputs: Readonly<Record<string, string>>;
+  readonly cast: ReadonlyMap<string, Actor>;
+  readonly compile: CompileRun;
+  readonly checks: ReadonlyMap<string, Check>;
+  readonly actions: ReadonlyMap<string, Action>;
+  readonly own: OwnCalls;
+  /** The test's scripted responses, then those of its file. */
+  readonly answers: readonly ScriptedResponse[];
+};
+
+/** The alert group of a test with `alert: true`. */
+export const ALERT = "rehearsal";

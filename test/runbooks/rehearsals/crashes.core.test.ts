@@ -1,3 +1,0 @@
-import { describeRehearsals, FIXTURES } from "./describe-part.ts";
-
-describeRehearsals(FIXTURES, { crashEverywhere: true });

@@ -1,3 +1,0 @@
-import { describeRehearsals, SHIPPED } from "./describe-part.ts";
-
-describeRehearsals(SHIPPED, { crashEverywhere: true });

@@ -1,3 +1,0 @@
-import { describeRehearsals, partOf, SHIPPED } from "./describe-part.ts";
-
-describeRehearsals(partOf(SHIPPED, 2), { crashEverywhere: false });

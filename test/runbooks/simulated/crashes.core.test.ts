@@ -1,0 +1,3 @@
+import { describeRunbookTests, FIXTURES } from "./describe-part.ts";
+
+describeRunbookTests(FIXTURES, { crashEverywhere: true });

@@ -1,0 +1,3 @@
+import { describeRunbookTests, SHIPPED } from "./describe-part.ts";
+
+describeRunbookTests(SHIPPED, { crashEverywhere: true });

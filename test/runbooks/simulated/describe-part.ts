@@ -1,0 +1,80 @@
+import { readdirSync } from "node:fs";
+import { basename, join } from "node:path";
+import { describe, expect, it } from "@jest/globals";
+import { builtinRunbooks } from "../../../src/lib/package/files.ts";
+import { loadTests, type TestSuite } from "../../../src/runbook-test/load-tests.ts";
+import { runSuite, type Flop } from "../../../src/runbook-test/run-suite.ts";
+import { RUNBOOKS } from "../../results/subjects.ts";
+import { createStepFilter } from "./once-per-step.ts";
+
+/** Listed by runbook and not by test file, so that a runbook without tests fails. */
+export const SHIPPED = [
+  ...RUNBOOKS.map((id) => `${id}.yaml`),
+  ...readdirSync(builtinRunbooks).filter((name) => name.endsWith(".part.yaml")),
+].map((name) => join(builtinRunbooks, name));
+export const FIXTURES = ["every-action", "hand-over"].map((id) =>
+  join(import.meta.dirname, `../../fixtures/runbook-test/${id}.yaml`),
+);
+
+/** With crashes a runbook has thousands of plays. */
+const PATIENCE_MS = 3_600_000;
+
+/** Seals node by node: killed between two of them, the seal is half there, and only people can say what is to become of it. */
+const HALF = "emergency-seal";
+
+/** Vault shows nothing by which a rotation could be proven, so after a crash in it people decide. */
+const UNPROVABLE = "rotate-database-root";
+
+/** After a crash during the rotation, `reopen-after-seal` rightly adds a task that the play without a crash lacks. */
+const ADDED_TASK = /ManualBegun .* The rotation got no answer/u;
+
+/** Has one test for all actions: what matters of it is that none is called twice, whenever the program dies. */
+const SAMPLER = "every-action";
+
+/** A third of the runbooks: each part is a file, so that they run beside each other. */
+export function partOf(files: readonly string[], part: 0 | 1 | 2): readonly string[] {
+  return files.filter((_, index) => index % 3 === part);
+}
+
+export function describeRunbookTests(
+  files: readonly string[],
+  { crashEverywhere, oncePerStep = false }: { crashEverywhere: boolean; oncePerStep?: boolean },
+): void {
+  describe.each(files.map((file) => ({ id: basename(file, ".yaml"), file })))("the runbook $id", ({ id, file }) => {
+    it(
+      `comes out as its tests say${crashEverywhere ? ", also when the program is killed on the way" : ""}`,
+      async () => {
+        const { suites, findings } = await loadTests([file]);
+        expect(findings).toEqual([]);
+
+        const { tests, coverage } = await runSuite(suites[0] as TestSuite, {
+          crashEverywhere,
+          wanted: () => true,
+          ...(oncePerStep && { choosePoints: createStepFilter() }),
+        });
+
+        const flopped = tests.flatMap(({ name, flops }) =>
+          flops.filter((flop) => !waitsAtAddedTask(flop)).map((flop) => `${name}: ${formatFailure(flop)}`),
+        );
+        expect(flopped).toEqual([]);
+        if (oncePerStep) expect(tests[0]?.crashes).toBeGreaterThan(0);
+        else if (crashEverywhere) expect(tests.filter(({ crashes }) => crashes === 0)).toEqual([]);
+        if (id === SAMPLER) return;
+        // Every other call has a conclusive probe, so nothing is left to people, and no branch is left to chance.
+        if (id !== HALF && id !== UNPROVABLE) expect(tests.filter(({ leftToPeople }) => leftToPeople > 0)).toEqual([]);
+        // The branch "otherwise" counts only where the check was recorded as not green, so this holds that for every `expect`.
+        expect(coverage.missed).toEqual([]);
+      },
+      PATIENCE_MS,
+    );
+  });
+}
+
+function waitsAtAddedTask({ crash, differences, timeline }: Flop): boolean {
+  const isOnlyOpen = differences.every(({ what }) => ["play", "path", "outcome"].includes(what));
+  return crash !== undefined && isOnlyOpen && ADDED_TASK.test(timeline.at(-1) ?? "");
+}
+
+function formatFailure({ crash = "", differences, timeline }: Flop): string {
+  return [crash, ...differences.flatMap(({ what, lines }) => [what, ...lines]), ...timeline].join("\n");
+}
