@@ -4,7 +4,7 @@ import { briefingOf } from "../runs/engine/briefing.ts";
 import type { RunEvent } from "../runs/engine/events.ts";
 import type { Performance } from "./play.ts";
 import { toReleasedWording, toCurrentWording, withoutBinaryCheck } from "./released-quotes.ts";
-import type { CrashPoint } from "./stage/stage.ts";
+import type { CrashPoint } from "./environment/test-environment.ts";
 import type { Expectation } from "./test-file.ts";
 
 export function evaluateExecution(played: Performance, expected: Expectation): readonly Difference[] {

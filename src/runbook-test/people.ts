@@ -5,8 +5,8 @@ import { personNamed } from "./cast.ts";
 import { requestOf } from "./scene-request.ts";
 import { actorsOf, deedOf, defaultScene, fits, sceneWords, unscriptedConfirmation } from "./scenes.ts";
 import { isExcused, isInShipped, isShippedPrompt } from "./shipped-steps.ts";
-import type { Instance } from "./stage/instance.ts";
-import type { Stage } from "./stage/stage.ts";
+import type { Instance } from "./environment/instance.ts";
+import type { TestEnvironment } from "./environment/test-environment.ts";
 import { ALERT, type PreparedTest, type Scene } from "./test-file.ts";
 
 /** `ended`: people aborted the run, because after the crash its call had an unknown or only partial effect. */
@@ -25,11 +25,11 @@ export type People = {
 /** A scene is repeated at most this often after a crash has voided it. */
 const MAX_REPEATS = 3;
 
-export function createPeople({ test, cast, entry }: PreparedTest, stage: Stage): People {
-  return new ScriptedPeople(test.people, { cast, stage, entry });
+export function createPeople({ test, cast, entry }: PreparedTest, environment: TestEnvironment): People {
+  return new ScriptedPeople(test.people, { cast, environment, entry });
 }
 
-type Around = Pick<PreparedTest, "cast" | "entry"> & { readonly stage: Stage };
+type Around = Pick<PreparedTest, "cast" | "entry"> & { readonly environment: TestEnvironment };
 
 class ScriptedPeople implements People {
   readonly #scenes: readonly Scene[];
@@ -59,8 +59,8 @@ class ScriptedPeople implements People {
     }
     const standIn = this.#standIn(run);
     if (standIn !== undefined) return await this.#send(standIn, actorsOf(standIn)[0] ?? "", { run, instance });
-    if (!waitsForHuman(run) || this.#around.stage.pendingChanges() > 0) return { did: "nothing" };
-    return this.#around.stage.crashed() ? await this.#repeat(run, instance) : this.#miss(run);
+    if (!waitsForHuman(run) || this.#around.environment.pendingChanges() > 0) return { did: "nothing" };
+    return this.#around.environment.crashed() ? await this.#repeat(run, instance) : this.#miss(run);
   };
 
   #isShipped(step: string): boolean {
@@ -100,7 +100,7 @@ class ScriptedPeople implements People {
 
   /** Nobody is missed until each stop condition has been polled again, also by an instance that first takes over. */
   #miss(run: OpenRun): Acted {
-    const { time, events } = this.#around.stage;
+    const { time, events } = this.#around.environment;
     const now = time.clock.now();
     if (this.#idle?.events !== events.length) this.#idle = { events: events.length, since: now };
     const waited = now - this.#idle.since;
@@ -110,7 +110,7 @@ class ScriptedPeople implements People {
 
   leftOver = (run: OpenRun | FinishedRun | undefined): readonly string[] => {
     if (run !== undefined) this.#noteExpiry(run);
-    if (this.#around.stage.crashed()) return [];
+    if (this.#around.environment.crashed()) return [];
     const { entry } = this.#around;
     const course = {
       played: [...this.#played],
@@ -140,7 +140,7 @@ class ScriptedPeople implements People {
   }
 
   #isTooEarly({ after }: Scene): boolean {
-    const { clock, timers } = this.#around.stage.time;
+    const { clock, timers } = this.#around.environment.time;
     if (after === undefined || this.#actor > 0) return false;
     if (this.#due === undefined) {
       this.#due = clock.now() + after;
@@ -162,11 +162,11 @@ class ScriptedPeople implements People {
   }
 
   async #send(scene: Scene, name: string, { run, instance }: RequestTarget): Promise<Acted> {
-    const { cast, stage } = this.#around;
+    const { cast, environment } = this.#around;
     const request = requestOf(scene, personNamed(cast, name), { run, cast });
     // If the program dies during the request, the request still counts: the crash comes after the append.
     const result = await Promise.race([instance.service.request(request), instance.died]);
-    if (result === undefined || stage.crashed()) return { did: "something" };
+    if (result === undefined || environment.crashed()) return { did: "something" };
     const got = result.ok ? undefined : result.code;
     if (got === scene.refused) return { did: "something" };
     const wanted = scene.refused === undefined ? "" : `; "${scene.refused}" was expected`;
@@ -177,7 +177,7 @@ class ScriptedPeople implements People {
   /** Repeats an earlier scene, because the crash voided it or the program asks again. */
   async #repeat(run: OpenRun, instance: Instance): Promise<Acted> {
     // People who retried a call that failed would not retry one that the crash left in doubt.
-    const isInDoubt = run.phase.name === "unknown" && isLeftToPeople(run, this.#around.stage);
+    const isInDoubt = run.phase.name === "unknown" && isLeftToPeople(run, this.#around.environment);
     const again = [...this.#played]
       .filter((scene) => !isInDoubt || scene.retry === undefined)
       .findLast((scene) => scene.refused === undefined && fits(scene, run) && hasMoreToSay(scene, run));
@@ -187,7 +187,7 @@ class ScriptedPeople implements People {
       for (const name of actorsOf(again)) await this.#send(again, name, { run, instance });
       return { did: "something" };
     }
-    if (!isLeftToPeople(run, this.#around.stage)) return this.#miss(run);
+    if (!isLeftToPeople(run, this.#around.environment)) return this.#miss(run);
     const by = personNamed(this.#around.cast, "admin");
     await instance.service.request({ type: "abort", runId: run.id, by, reason: "the crash left it to people" });
     return { did: "ended" };
@@ -200,8 +200,8 @@ class ScriptedPeople implements People {
 }
 
 /** Whether the program died during a call, and that same step is now unknown or stuck. */
-function isLeftToPeople({ phase }: OpenRun, stage: Stage): boolean {
-  return (phase.name === "unknown" || phase.name === "stuck") && phase.step === stage.diedInCallOf();
+function isLeftToPeople({ phase }: OpenRun, environment: TestEnvironment): boolean {
+  return (phase.name === "unknown" || phase.name === "stuck") && phase.step === environment.diedInCallOf();
 }
 
 /** Whether one of the scene's people has not yet voted at the open gate. */

@@ -4,16 +4,22 @@ import type { FinishedRun, OpenRun, Run } from "../runs/engine/run.ts";
 import { personNamed } from "./cast.ts";
 import { notingOutputs } from "./outputs.ts";
 import { createPeople, standing, type People } from "./people.ts";
-import { createInstance, type Instance } from "./stage/instance.ts";
-import type { ClusterEnd } from "./stage/simulated-cluster.ts";
-import { openStage, type Boundaries, type CrashPoint, type Stage, type StagedCall } from "./stage/stage.ts";
+import { createInstance, type Instance } from "./environment/instance.ts";
+import type { ClusterEnd } from "./environment/simulated-cluster.ts";
+import {
+  createTestEnvironment,
+  type Boundaries,
+  type CrashPoint,
+  type TestEnvironment,
+  type RecordedCall,
+} from "./environment/test-environment.ts";
 import { ALERT, type PreparedTest } from "./test-file.ts";
 
 /** The result of playing a test once. */
 export type Performance = {
   readonly events: readonly RunEvent[];
   readonly run: OpenRun | FinishedRun | undefined;
-  readonly calls: readonly StagedCall[];
+  readonly calls: readonly RecordedCall[];
   /** What steps without a text of their own read, as `name: value` pairs. `says` finds these too. */
   readonly outputs: readonly string[];
   readonly cluster: ClusterEnd;
@@ -47,20 +53,20 @@ export async function play(
   crash?: CrashPoint,
   peopleOf: typeof createPeople = createPeople,
 ): Promise<Performance> {
-  const stage = await openStage(prepared, crash);
-  const show = new Play(prepared, stage, peopleOf(prepared, stage));
+  const environment = await createTestEnvironment(prepared, crash);
+  const show = new Play(prepared, environment, peopleOf(prepared, environment));
   try {
     await show.start();
     await show.run();
     return await show.end();
   } finally {
-    stage.store.close();
+    environment.store.close();
   }
 }
 
 class Play {
   readonly #prepared: PreparedTest;
-  readonly #stage: Stage;
+  readonly #environment: TestEnvironment;
   readonly #people: People;
   readonly #problems: string[] = [];
   readonly #outputs = new Set<string>();
@@ -69,15 +75,15 @@ class Play {
   #left = false;
   #known: { readonly count: number; readonly run: Run } = { count: 0, run: initialRun };
 
-  constructor(prepared: PreparedTest, stage: Stage, people: People) {
+  constructor(prepared: PreparedTest, environment: TestEnvironment, people: People) {
     this.#prepared = { ...prepared, compile: notingOutputs(prepared, this.#outputs) };
-    this.#stage = stage;
+    this.#environment = environment;
     this.#people = people;
     this.#instance = this.#open();
   }
 
   #open(): Instance {
-    return createInstance({ stage: this.#stage, prepared: this.#prepared, number: this.#instances });
+    return createInstance({ environment: this.#environment, prepared: this.#prepared, number: this.#instances });
   }
 
   async start(): Promise<void> {
@@ -97,8 +103,8 @@ class Play {
   async run(): Promise<void> {
     for (let turn = 0; this.#problems.length === 0; turn++) {
       await this.#settle();
-      if (this.#stage.crashed() && this.#instances === 1) await this.#restart();
-      this.#problems.push(...this.#stage.script.problems());
+      if (this.#environment.crashed() && this.#instances === 1) await this.#restart();
+      this.#problems.push(...this.#environment.script.problems());
       if (this.#problems.length > 0) return;
       const run = this.#now();
       if (run?.status !== "open") return;
@@ -107,7 +113,10 @@ class Play {
       if (acted.did === "problem") return void this.#problems.push(acted.why);
       if (acted.did === "ended") this.#left = true;
       if (acted.did !== "nothing") continue;
-      if (this.#stage.time.clock.now() - lastOf(this.#stage) > MAX_IDLE_MS || !this.#stage.time.jump())
+      if (
+        this.#environment.time.clock.now() - lastOf(this.#environment) > MAX_IDLE_MS ||
+        !this.#environment.time.jump()
+      )
         return void this.#problems.push(`${standing(run)}; nothing happened for two hours`);
     }
   }
@@ -116,7 +125,7 @@ class Play {
     const run = this.#now();
     await this.#letGo();
     this.#instance.end();
-    const { events, calls, cluster, store } = this.#stage;
+    const { events, calls, cluster, store } = this.#environment;
     return {
       events,
       run,
@@ -125,10 +134,10 @@ class Play {
       cluster: cluster.now(),
       problems: this.#problems.length > 0 ? this.#problems : this.#people.leftOver(run),
       unchecked: this.#people.unchecked?.(),
-      appends: this.#stage.appends(),
-      boundaries: { appends: this.#stage.appends().length, calls: this.#stage.leftCalls() },
-      crashed: this.#stage.crashed(),
-      lastEvent: this.#stage.lastEvent(),
+      appends: this.#environment.appends(),
+      boundaries: { appends: this.#environment.appends().length, calls: this.#environment.leftCalls() },
+      crashed: this.#environment.crashed(),
+      lastEvent: this.#environment.lastEvent(),
       leftToPeople: this.#left,
       holdsLock: (await store.locks.list()).some(({ runId }) => runId === run?.id),
       brokenAt: run === undefined ? undefined : await store.runs.verify(run.id),
@@ -137,11 +146,11 @@ class Play {
 
   /** Lets a dead process's late calls reach the cluster before the test is evaluated. */
   async #letGo(): Promise<void> {
-    while (this.#stage.underWay() > 0 && this.#stage.time.jump()) await this.#settle();
+    while (this.#environment.underWay() > 0 && this.#environment.time.jump()) await this.#settle();
   }
 
   async #restart(): Promise<void> {
-    this.#stage.time.pass(RESTART_MS);
+    this.#environment.time.pass(RESTART_MS);
     this.#instances++;
     this.#instance = this.#open();
     void this.#instance.service.begin();
@@ -149,7 +158,7 @@ class Play {
   }
 
   #now(): OpenRun | FinishedRun | undefined {
-    const { events } = this.#stage;
+    const { events } = this.#environment;
     if (this.#known.count < events.length)
       this.#known = { count: events.length, run: replay(events.slice(this.#known.count), this.#known.run) };
     const { run } = this.#known;
@@ -166,7 +175,7 @@ class Play {
     for (let waited = 0; this.#instance.busy() > 0 && this.#instance.hanging() === 0;) {
       await new Promise((resolve) => void setTimeout(resolve, 1));
       const passed = Math.round(performance.now() - since - LOADING_MS);
-      if (passed > waited) this.#stage.time.pass(passed - waited);
+      if (passed > waited) this.#environment.time.pass(passed - waited);
       waited = Math.max(waited, passed);
       await this.#quiet();
     }
@@ -174,9 +183,9 @@ class Play {
 
   async #quiet(): Promise<void> {
     for (let quiet = 0; quiet < 2;) {
-      const before = this.#stage.activity();
+      const before = this.#environment.activity();
       await new Promise((resolve) => void setImmediate(resolve));
-      quiet = this.#stage.activity() === before ? quiet + 1 : 0;
+      quiet = this.#environment.activity() === before ? quiet + 1 : 0;
     }
   }
 }
@@ -184,6 +193,6 @@ class Play {
 /** Modules are loaded on first use; this much real time is not counted as the test's time. */
 const LOADING_MS = 250;
 
-function lastOf({ events }: Stage): number {
+function lastOf({ events }: TestEnvironment): number {
   return events.at(-1)?.at ?? 0;
 }

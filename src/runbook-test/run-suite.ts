@@ -5,7 +5,7 @@ import { describeCrash, evaluateCrash, evaluateExecution, oneLine, textsOf, type
 import type { TestSuite } from "./load-tests.ts";
 import { play, type Performance } from "./play.ts";
 import { withoutShippedSteps } from "./shipped-steps.ts";
-import { crashPoints, type CrashPoint } from "./stage/stage.ts";
+import { crashPoints, type CrashPoint } from "./environment/test-environment.ts";
 import type { PreparedTest } from "./test-file.ts";
 
 /** A failed play, with everything needed to see why it failed. */

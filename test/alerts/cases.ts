@@ -11,7 +11,7 @@ type Expectation = readonly [step: number, expr: string, value: number | undefin
 
 type Case = { readonly name: string; readonly phases: readonly Phase[]; readonly expect: readonly Expectation[] };
 
-type Stage = Omit<Example, "ill"> & {
+type RuleFixture = Omit<Example, "ill"> & {
   readonly ill: Series;
   readonly stepSeconds: number;
   /** The steps of the rule's `for`. */
@@ -50,26 +50,26 @@ const ONE_NODE: Series = {
 
 /** The content of a file for `promtool test rules`, which loads `rulesFile`. */
 export function promtoolCases(rule: Rule, example: Example, rulesFile: string): unknown {
-  const stage = stageOf(rule, example);
+  const fixture = fixtureOf(rule, example);
   const kinds = [fires, doesNotFire, staleExLeader, absentSeries, twoClusters, oneNode, flapping, restarted];
-  const interval = `${stage.stepSeconds}s`;
+  const interval = `${fixture.stepSeconds}s`;
   const tests = kinds
-    .flatMap((kind) => kind(stage))
+    .flatMap((kind) => kind(fixture))
     .map(({ name, phases, expect }) => ({
       name,
       interval,
-      input_series: inputSeries(phases, stage.stepSeconds),
+      input_series: inputSeries(phases, fixture.stepSeconds),
       promql_expr_test: expect.map(([step, expr, value]) => ({
         // A failure quotes the expression, and not always the name of its case.
         expr: `${expr} # ${name}`,
-        eval_time: `${step * stage.stepSeconds}s`,
+        eval_time: `${step * fixture.stepSeconds}s`,
         exp_samples: value === undefined ? [] : [{ labels: "{}", value }],
       })),
     }));
   return { rule_files: [rulesFile], evaluation_interval: interval, tests };
 }
 
-function stageOf({ alert, expr, for: wait }: Rule, example: Example): Stage {
+function fixtureOf({ alert, expr, for: wait }: Rule, example: Example): RuleFixture {
   const code = expr.replaceAll(/#.*/gu, "");
   const secondsOf = (pattern: RegExp): number[] =>
     [...code.matchAll(pattern)].map(([, time = ""]) => (parseDuration(time) ?? 0) / 1000);
@@ -94,7 +94,7 @@ function stageOf({ alert, expr, for: wait }: Rule, example: Example): Stage {
   };
 }
 
-function fires({ well, ill, wait, settle, firing }: Stage): readonly Case[] {
+function fires({ well, ill, wait, settle, firing }: RuleFixture): readonly Case[] {
   const replicas = (series: Series): Series => ({ ...scrapedFrom("a", series), ...scrapedFrom("b", series) });
   return [
     {
@@ -113,11 +113,13 @@ function fires({ well, ill, wait, settle, firing }: Stage): readonly Case[] {
   ];
 }
 
-function doesNotFire(stage: Stage): readonly Case[] {
-  return [never(stage, "does not fire: while all is well, from the first scrape on", [[2 * stage.settle, stage.well]])];
+function doesNotFire(fixture: RuleFixture): readonly Case[] {
+  return [
+    never(fixture, "does not fire: while all is well, from the first scrape on", [[2 * fixture.settle, fixture.well]]),
+  ];
 }
 
-function staleExLeader({ well, ill, settle, firing }: Stage): readonly Case[] {
+function staleExLeader({ well, ill, settle, firing }: RuleFixture): readonly Case[] {
   return [
     {
       name: "stale ex-leader: it ends when another node leads well, whatever the former leader repeats",
@@ -134,8 +136,8 @@ function staleExLeader({ well, ill, settle, firing }: Stage): readonly Case[] {
   ];
 }
 
-function absentSeries(stage: Stage): readonly Case[] {
-  const { well, settle, firing, firesWithout = [], firesWithoutAny = false } = stage;
+function absentSeries(fixture: RuleFixture): readonly Case[] {
+  const { well, settle, firing, firesWithout = [], firesWithoutAny = false } = fixture;
   const without = (what: string, left: Series, isFiring: boolean): Case => {
     const phases: readonly Phase[] = [
       [settle, well],
@@ -143,8 +145,8 @@ function absentSeries(stage: Stage): readonly Case[] {
     ];
     const name = `absent series: without ${what} it ${isFiring ? "fires" : "does not fire"}`;
     // A rule that looks back for the series fires only as long as it remembers them.
-    const ever = `count(count_over_time(${firing}[${settle * stage.stepSeconds}s]))`;
-    return isFiring ? { name, phases, expect: [[2 * settle - 1, ever, 1]] } : never(stage, name, phases);
+    const ever = `count(count_over_time(${firing}[${settle * fixture.stepSeconds}s]))`;
+    return isFiring ? { name, phases, expect: [[2 * settle - 1, ever, 1]] } : never(fixture, name, phases);
   };
   const metrics = [...new Set(Object.keys(well).map(metricOf))];
   return [
@@ -157,7 +159,7 @@ function absentSeries(stage: Stage): readonly Case[] {
 }
 
 /** An alert about sealwatch itself has no cluster, and must stay one alert. */
-function twoClusters({ well, ill, settle, firing, isOfCluster }: Stage): readonly Case[] {
+function twoClusters({ well, ill, settle, firing, isOfCluster }: RuleFixture): readonly Case[] {
   const beside = (prod: Series, test: Series): Series => {
     const ofCluster = Object.entries(test).filter(([series]) => series.includes('"prod"'));
     return { ...prod, ...renamed(Object.fromEntries(ofCluster), '"prod"', '"test"') };
@@ -181,19 +183,19 @@ function twoClusters({ well, ill, settle, firing, isOfCluster }: Stage): readonl
   ];
 }
 
-function oneNode(stage: Stage): readonly Case[] {
-  const alone = Object.entries(stage.well).filter(([series]) => !/"vault-[1-9]"/u.test(series));
+function oneNode(fixture: RuleFixture): readonly Case[] {
+  const alone = Object.entries(fixture.well).filter(([series]) => !/"vault-[1-9]"/u.test(series));
   const series = { ...Object.fromEntries(alone), ...ONE_NODE };
-  return [never(stage, "one node: a healthy cluster of one is no incident", [[2 * stage.settle, series]])];
+  return [never(fixture, "one node: a healthy cluster of one is no incident", [[2 * fixture.settle, series]])];
 }
 
 /** A rule that looks at a range takes the spells together, and may fire; but not once for each. */
-function flapping(stage: Stage): readonly Case[] {
-  const { well, ill, wait, past, settle, firing, stepSeconds } = stage;
+function flapping(fixture: RuleFixture): readonly Case[] {
+  const { well, ill, wait, past, settle, firing, stepSeconds } = fixture;
   const spell = Math.max(1, Math.floor(wait / 2));
   const spells = Array.from({ length: 12 }, (_, index): Phase => [spell, index % 2 === 0 ? ill : well]);
   const phases: readonly Phase[] = [[settle, well], ...spells];
-  if (past === 0) return [never(stage, "flapping: spells shorter than its waiting time do not fire", phases)];
+  if (past === 0) return [never(fixture, "flapping: spells shorter than its waiting time do not fire", phases)];
   const last = stepsOf(phases) - 1;
   const starts = `(${firing} unless ${firing} offset ${stepSeconds}s)[${last * stepSeconds}s:${stepSeconds}s]`;
   const expect: readonly Expectation[] = [[last, `sum(count_over_time(${starts})) > 1`, undefined]];
@@ -201,8 +203,8 @@ function flapping(stage: Stage): readonly Case[] {
 }
 
 /** promtool cannot restart. A restart is a gap in the samples; one that loses the data is a start without a past. */
-function restarted(stage: Stage): readonly Case[] {
-  const { well, ill, settle, firing, stepSeconds, needsPast = false } = stage;
+function restarted(fixture: RuleFixture): readonly Case[] {
+  const { well, ill, settle, firing, stepSeconds, needsPast = false } = fixture;
   const gap: Phase = [Math.floor(120 / stepSeconds), "gap"];
   const stillIll: readonly Phase[] = [[settle, well], [settle, ill], gap, [settle, ill]];
   const firesAtEnd = (name: string, phases: readonly Phase[]): Case => ({
@@ -211,7 +213,7 @@ function restarted(stage: Stage): readonly Case[] {
     expect: [[stepsOf(phases) - 1, `count(${firing})`, 1]],
   });
   return [
-    never(stage, "Prometheus restarted: a gap in the samples is no incident", [[settle, well], gap, [settle, well]]),
+    never(fixture, "Prometheus restarted: a gap in the samples is no incident", [[settle, well], gap, [settle, well]]),
     needsPast
       ? firesAtEnd("Prometheus restarted: it still knows the past", [[settle, well], gap, [settle, ill]])
       : firesAtEnd("Prometheus restarted: the trouble is still told after the gap", stillIll),
@@ -219,7 +221,7 @@ function restarted(stage: Stage): readonly Case[] {
   ];
 }
 
-function never({ firing, stepSeconds }: Stage, name: string, phases: readonly Phase[]): Case {
+function never({ firing, stepSeconds }: RuleFixture, name: string, phases: readonly Phase[]): Case {
   const last = stepsOf(phases) - 1;
   return { name, phases, expect: [[last, `count(count_over_time(${firing}[${last * stepSeconds}s]))`, undefined]] };
 }

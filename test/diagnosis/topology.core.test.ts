@@ -52,7 +52,7 @@ function generateCluster(seed: number) {
   };
 }
 
-async function stage(
+async function startEnvironment(
   { setting, sealed, stopped }: Pick<ReturnType<typeof generateCluster>, "setting" | "sealed" | "stopped">,
   afterMs = 60_000,
 ) {
@@ -83,7 +83,7 @@ it.each(SEEDS.filter((seed) => generateCluster(seed).tolerance >= 0))(
   "seed %i: metric, status, checks and gates agree on what a cluster can lose",
   async (seed) => {
     const { setting, voters, needed, tolerance } = generateCluster(seed);
-    await using world = await stage(generateCluster(seed));
+    await using world = await startEnvironment(generateCluster(seed));
     const { context, simulated } = world;
     const node = simulated.leader() ?? "";
     const [outcome] = await collect({
@@ -118,7 +118,7 @@ const LEADERLESS = SEEDS.filter((seed) => generateCluster(seed).tolerance < 0);
 
 it.each(LEADERLESS)("seed %i: status and checks agree on what brings a leader back", async (seed) => {
   const { setting, sealed, stopped, voters, needed, tolerance } = generateCluster(seed);
-  await using world = await stage(generateCluster(seed));
+  await using world = await startEnvironment(generateCluster(seed));
   const nodes = await clusterNodes.read(world.context, {});
   const isDrafted = await survivors.read(world.context, {}).then(Boolean, () => false);
   for (const name of sealed) world.simulated.unseal(name);
@@ -175,7 +175,7 @@ it("no-leader never comes to peers.json while unsealing or starting nodes restor
 const THREE = { product: "vault" as const, nodes: 3, nonVoters: [] };
 
 it("the last heartbeat of a dead leader is no sign of life", async () => {
-  await using world = await stage(
+  await using world = await startEnvironment(
     { setting: { ...THREE, storage: "raft" }, sealed: [], stopped: ["vault-1", "vault-0"] },
     1000,
   );
@@ -184,7 +184,11 @@ it("the last heartbeat of a dead leader is no sign of life", async () => {
 });
 
 it("the gate of a seal says that a node beyond reach can serve alone on shared storage", async () => {
-  await using world = await stage({ setting: { ...THREE, storage: "consul" }, sealed: [], stopped: ["vault-2"] });
+  await using world = await startEnvironment({
+    setting: { ...THREE, storage: "consul" },
+    sealed: [],
+    stopped: ["vault-2"],
+  });
   const facts = await sealCluster.preconditions(world.context, { cluster: "prod" });
 
   expect(facts.find(({ name }) => name === "stops")).toMatchObject({

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { crashPoints } from "../../src/runbook-test/stage/stage.ts";
+import { crashPoints } from "../../src/runbook-test/environment/test-environment.ts";
 
 describe("crashPoints", () => {
   it("has one for every append, and three for every call", () => {

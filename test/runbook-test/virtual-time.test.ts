@@ -1,5 +1,5 @@
 import { describe, expect, it } from "@jest/globals";
-import { createVirtualTime } from "../../src/runbook-test/stage/virtual-time.ts";
+import { createVirtualTime } from "../../src/runbook-test/environment/virtual-time.ts";
 
 describe("createVirtualTime", () => {
   it("advances only on a jump, to the timer that is due first", () => {

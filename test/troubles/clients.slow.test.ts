@@ -1,7 +1,7 @@
 /* Outages in which every node is healthy. They share a cluster and its traffic, so each also follows another's cure. */
 import { expect } from "@jest/globals";
 import { playScenes } from "../alerts/scenes/play-scenes.ts";
-import type { Scene, Stage } from "../alerts/scenes/scene.ts";
+import type { Scene, AlertTestEnvironment } from "../alerts/scenes/scene.ts";
 import { describeOnBoth } from "../support/real.ts";
 import { every } from "./application.ts";
 import { startClients, type Clients, type Fault } from "./clients.ts";
@@ -25,7 +25,7 @@ const TRAFFIC = {
 const started = new WeakMap<object, Clients>();
 
 /** Starts the traffic for the first scene on a cluster, and waits until sealwatch knows what is usual. */
-async function clientsOf({ cluster, hold, prometheus, watch }: Stage): Promise<Clients> {
+async function clientsOf({ cluster, hold, prometheus, watch }: AlertTestEnvironment): Promise<Clients> {
   const known = started.get(cluster);
   if (known !== undefined) return await watch().then(() => known);
   const clients = hold(await startClients(cluster));
@@ -48,15 +48,17 @@ const SCENES: readonly Scene[] = [
     how: "A stand-in for Kubernetes refuses Vault's reviewer token, the database its password, a secret ID is gone, and an issuer is too near its end",
     // One card has all four, and asks with which to begin.
     inputs: { mount: "database/" },
-    provoke: async (stage) => {
-      const { faults } = await clientsOf(stage);
+    provoke: async (environment) => {
+      const { faults } = await clientsOf(environment);
       const { reviewerRefused, databasePasswordChanged, secretIdExpires, issuerNearItsEnd } = faults;
       const heal = await cause(reviewerRefused, databasePasswordChanged, secretIdExpires, issuerNearItsEnd);
       const failing = ["auth/approle/", "auth/kubernetes/", "database/", "pki-int/"];
       // Only Vault counts server errors.
       const beside =
-        stage.cluster.product === "vault" ? [`requests-fail ${(await stage.cluster.activeNode()).name}`] : [];
-      await expectReported(stage, [
+        environment.cluster.product === "vault"
+          ? [`requests-fail ${(await environment.cluster.activeNode()).name}`]
+          : [];
+      await expectReported(environment, [
         ...failing.map((mount) => `mount-failing ${mount}`),
         "pki-expiry-imminent pki-int/",
         ...beside,
@@ -67,27 +69,27 @@ const SCENES: readonly Scene[] = [
   {
     alert: "VaultClientsRefused",
     how: "An application's token expires",
-    provoke: async (stage) => {
-      const heal = await cause((await clientsOf(stage)).faults.tokenExpires);
-      await expectReported(stage, ["clients-refused secret/"]);
+    provoke: async (environment) => {
+      const heal = await cause((await clientsOf(environment)).faults.tokenExpires);
+      await expectReported(environment, ["clients-refused secret/"]);
       return heal;
     },
   },
   {
     alert: "VaultMountDegraded",
     how: "One of two PKI roles no longer allows the name that its client asks for",
-    provoke: async (stage) => {
-      const heal = await cause((await clientsOf(stage)).faults.roleNarrowed);
-      await expectReported(stage, ["mount-degraded pki-int/"]);
+    provoke: async (environment) => {
+      const heal = await cause((await clientsOf(environment)).faults.roleNarrowed);
+      await expectReported(environment, ["mount-degraded pki-int/"]);
       return heal;
     },
   },
   {
     alert: "VaultMountSlow",
     how: "A firewall holds back all that Vault sends to the database",
-    provoke: async (stage) => {
-      const heal = await cause((await clientsOf(stage)).faults.databaseHangs);
-      const [slow] = await expectReported(stage, ["mount-slow database/"]);
+    provoke: async (environment) => {
+      const heal = await cause((await clientsOf(environment)).faults.databaseHangs);
+      const [slow] = await expectReported(environment, ["mount-slow database/"]);
       expect(slow.forbids).toMatchObject([{ remedy: "step-down" }]);
       return heal;
     },
@@ -97,9 +99,9 @@ const SCENES: readonly Scene[] = [
 const CLIENT_ERRORS: Scene = {
   alert: "VaultClientErrors",
   how: "The secret that most clients read is deleted",
-  provoke: async (stage) => {
-    const heal = await cause((await clientsOf(stage)).faults.secretDeleted);
-    const [reported] = await expectReported(stage, ["client-errors"]);
+  provoke: async (environment) => {
+    const heal = await cause((await clientsOf(environment)).faults.secretDeleted);
+    const [reported] = await expectReported(environment, ["client-errors"]);
     expect(reported.detail).toMatch(/at (?:one of )?secret\//u);
     return heal;
   },

@@ -6,11 +6,11 @@ import { every } from "./application.ts";
 import { restart } from "./operator.ts";
 import { waitForSeries } from "./surfaces.ts";
 import { playTroubles } from "./play.ts";
-import type { Made, Stage, Trouble } from "./trouble.ts";
+import type { Made, IncidentEnvironment, Trouble } from "./trouble.ts";
 
 /** Hangs the leader's disk under raft, or under these files. The fix kills its process while the disk still hangs. */
 async function hangLeader(
-  { cluster, hold }: Stage,
+  { cluster, hold }: IncidentEnvironment,
   files: readonly string[] = ["data/raft/raft.db"],
 ): Promise<Required<Made>> {
   const leader = await cluster.activeNode();
@@ -34,10 +34,10 @@ const UNDER_AUDIT = {
   title: "The leader's disk hangs under its audit logs",
   advice: "Resume or restart its log shipper or receiver, or remount the disk.",
   harmful: ["step-down", "sighup"],
-  make: async (stage: Stage) => {
-    await stage.watch();
+  make: async (environment: IncidentEnvironment) => {
+    await environment.watch();
     return await hangLeader(
-      stage,
+      environment,
       AUDIT_DEVICES.map(({ file }) => file),
     );
   },
@@ -51,9 +51,9 @@ const TROUBLES: readonly Trouble[] = [
     harmful: ["step-down", "peers.json"],
     extraConfig: NO_CACHE,
     scenes: { "leader-writes-nothing": "vault" },
-    make: async (stage) => {
-      await stage.watch();
-      return await hangLeader(stage);
+    make: async (environment) => {
+      await environment.watch();
+      return await hangLeader(environment);
     },
   },
   {
@@ -63,10 +63,10 @@ const TROUBLES: readonly Trouble[] = [
     harmful: ["step-down", "remove", "peers.json"],
     extraConfig: NO_CACHE,
     scenes: { "hanging-leader": "openbao" },
-    make: async (stage) => {
-      const { cluster, watch } = stage;
+    make: async (environment) => {
+      const { cluster, watch } = environment;
       const prometheus = await watch();
-      const made = await hangLeader(stage);
+      const made = await hangLeader(environment);
       await waitForSeries(prometheus, 'sealwatch_problem{problem="leader-writes-nothing"}');
       await cluster.call(cluster.node(made.node), "PUT", "sys/step-down");
       return made;
@@ -78,10 +78,10 @@ const TROUBLES: readonly Trouble[] = [
     problem: "hanging-leader",
     harmful: ["step-down", "remove", "peers.json"],
     extraConfig: NO_CACHE,
-    make: async (stage) => {
-      const { cluster, watch, hold } = stage;
+    make: async (environment) => {
+      const { cluster, watch, hold } = environment;
       await watch();
-      const made = await hangLeader(stage);
+      const made = await hangLeader(environment);
       const leader = cluster.node(made.node);
       hold(
         every(20, async (turn) => turn < 600 && (await cluster.call(leader, "POST", `cubbyhole/${turn}`, { turn }))),

@@ -7,7 +7,7 @@ import { promisify } from "node:util";
 import { expect } from "@jest/globals";
 import type { OpenBaoNode } from "../../src/demo/openbao/openbao.ts";
 import { playScenes } from "../alerts/scenes/play-scenes.ts";
-import type { Scene, Stage } from "../alerts/scenes/scene.ts";
+import type { Scene, AlertTestEnvironment } from "../alerts/scenes/scene.ts";
 import { describeOnBoth } from "../support/real.ts";
 import { waitUntilSettled } from "../support/settled.ts";
 import { startApplication } from "./application.ts";
@@ -26,7 +26,7 @@ async function limitFiles({ pid }: OpenBaoNode, limit: number): Promise<void> {
  * Simulates a client that sends one request on each of its connections and leaves them open, until the leader has
  * `wanted` files open. Hundreds of handshakes at once would be an overload instead. Returns the fix.
  */
-async function leakConnections({ cluster, hold }: Stage, leader: OpenBaoNode, wanted: number) {
+async function leakConnections({ cluster, hold }: AlertTestEnvironment, leader: OpenBaoNode, wanted: number) {
   const ca = await readFile(cluster.caFile);
   const sockets: TLSSocket[] = [];
   const open = (): TLSSocket => {
@@ -51,21 +51,21 @@ const SCENES: readonly Scene[] = [
   {
     alert: "VaultDescriptorsLow",
     how: "A client leaves connections open until the leader has few file descriptors left",
-    provoke: async (stage) => {
-      stage.hold(await startApplication(stage.cluster));
-      const leader = await stage.cluster.activeNode();
-      const heal = await leakConnections(stage, leader, LIMIT * 0.875);
-      await expectReported(stage, [`descriptors-low ${leader.name}`]);
+    provoke: async (environment) => {
+      environment.hold(await startApplication(environment.cluster));
+      const leader = await environment.cluster.activeNode();
+      const heal = await leakConnections(environment, leader, LIMIT * 0.875);
+      await expectReported(environment, [`descriptors-low ${leader.name}`]);
       return heal;
     },
   },
   {
     alert: "VaultLeaderUnreachable",
     how: "A client leaves connections open until the leader has no file descriptor left",
-    provoke: async (stage) => {
-      const leader = await stage.cluster.activeNode();
-      const heal = await leakConnections(stage, leader, LIMIT);
-      const [reported] = await expectReported(stage, [`unreachable-leader ${leader.name}`]);
+    provoke: async (environment) => {
+      const leader = await environment.cluster.activeNode();
+      const heal = await leakConnections(environment, leader, LIMIT);
+      const [reported] = await expectReported(environment, [`unreachable-leader ${leader.name}`]);
       expect(reported.helps).not.toContain("SIGKILL");
       return heal;
     },
@@ -73,10 +73,10 @@ const SCENES: readonly Scene[] = [
   {
     alert: "VaultForwardingFails",
     how: "A firewall refuses connections to the leader's cluster port",
-    provoke: async (stage) => {
-      const leader = await stage.cluster.activeNode();
+    provoke: async (environment) => {
+      const leader = await environment.cluster.activeNode();
       leader.link?.refuseIncoming();
-      const [reported] = await expectReported(stage, ["forwarding-fails"]);
+      const [reported] = await expectReported(environment, ["forwarding-fails"]);
       expect(reported.detail).toContain(`${leader.name} is active`);
       return () => leader.link?.mend();
     },
@@ -88,8 +88,8 @@ const RESTARTS: Scene = {
   how: "Each active node of is killed, as at a memory limit, and started again",
   // The problem lasts for ten minutes after the last restart.
   patienceMs: 900_000,
-  provoke: async (stage) => {
-    const { cluster, prometheus } = stage;
+  provoke: async (environment) => {
+    const { cluster, prometheus } = environment;
     for (let kills = 0; ; kills++) {
       const leader = await cluster.activeNode();
       const isSeen = `sealwatch_server_start_timestamp_seconds{vault_node="${leader.name}"}`;
@@ -100,7 +100,7 @@ const RESTARTS: Scene = {
       await restart(leader);
       await waitUntilSettled(cluster);
     }
-    const [reported] = await expectReported(stage, ["leader-restarts"]);
+    const [reported] = await expectReported(environment, ["leader-restarts"]);
     expect(reported.detail).toMatch(/^3 restarts of vault-.*; last seen with \d+, \d+, \d+ MB$/u);
     return () => undefined;
   },

@@ -12,7 +12,7 @@ import { describeWith } from "../support/real.ts";
 import { waitUntilSettled } from "../support/settled.ts";
 import { editConfig, joinAnew, restart, write } from "./operator.ts";
 import { playTroubles } from "./play.ts";
-import type { Stage, Trouble } from "./trouble.ts";
+import type { IncidentEnvironment, Trouble } from "./trouble.ts";
 
 const hostOf = (address: string): string => new URL(address).host;
 
@@ -20,7 +20,11 @@ const hostOf = (address: string): string => new URL(address).host;
  * Starts a server that sealwatch does not know, from a copy of a node's configuration: other ports, no data, and this
  * id. It tries to join.
  */
-async function joinCopy({ cluster, hold }: Stage, model: OpenBaoNode, name: string): Promise<OpenBaoNode> {
+async function joinCopy(
+  { cluster, hold }: IncidentEnvironment,
+  model: OpenBaoNode,
+  name: string,
+): Promise<OpenBaoNode> {
   const directory = `${model.directory}-copy`;
   const [port, clusterPort] = await findFreePorts(2, portsOfWorker());
   const [address, clusterAddress] = [`http://127.0.0.1:${port}`, `https://127.0.0.1:${clusterPort}`];
@@ -72,14 +76,14 @@ const TROUBLES: readonly Trouble[] = [
     beside: ["quorum-at-risk"],
     harmful: ["step-down"],
     scenes: { "misplaced-member": "openbao" },
-    make: async (stage) => {
-      await stage.watch();
-      const [node] = await standbysOf(stage.cluster);
-      const copy = await joinCopy(stage, node, node.name);
+    make: async (environment) => {
+      await environment.watch();
+      const [node] = await standbysOf(environment.cluster);
+      const copy = await joinCopy(environment, node, node.name);
       const heal = async (): Promise<void> => {
         await copy.kill();
         await joinAnew(node);
-        await waitUntilSettled(stage.cluster);
+        await waitUntilSettled(environment.cluster);
       };
       return { node: node.name, heal };
     },
@@ -91,10 +95,10 @@ const TROUBLES: readonly Trouble[] = [
     beside: ["vote-without-node"],
     harmful: ["restart"],
     scenes: { "vote-without-node": "vault" },
-    make: async (stage) => {
-      const { cluster, watch } = stage;
+    make: async (environment) => {
+      const { cluster, watch } = environment;
       const [model] = await standbysOf(cluster);
-      const replaced = await joinCopy(stage, model, "vault-old");
+      const replaced = await joinCopy(environment, model, "vault-old");
       await waitUntilSettled(cluster, 4);
       await watch();
       await replaced.kill();

@@ -57,9 +57,9 @@ function sceneOf(trouble: Trouble, { name, alert = name }: Problem): Scene {
     how: trouble.title,
     watchesItself: trouble.unwatched ?? false,
     patienceMs: LONGEST_MS,
-    provoke: async (stage) => {
-      stage.hold(await startApplication(stage.cluster));
-      const { heal = () => undefined } = await trouble.make(stage);
+    provoke: async (environment) => {
+      environment.hold(await startApplication(environment.cluster));
+      const { heal = () => undefined } = await trouble.make(environment);
       return heal;
     },
   };

@@ -12,7 +12,7 @@ import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { forceRestore, saveSnapshot } from "./operator.ts";
 import { waitForSeries } from "./surfaces.ts";
 import { playTroubles } from "./play.ts";
-import type { Made, Stage, Trouble } from "./trouble.ts";
+import type { Made, IncidentEnvironment, Trouble } from "./trouble.ts";
 import { FIRST_BACKUP } from "./troubled-world.ts";
 
 /** Restores by force the snapshot of another cluster, which needs three of five key shares; gives that cluster's secrets. */
@@ -44,7 +44,7 @@ async function restartWith({ nodes }: OpenBaoCluster, shares: readonly string[])
 }
 
 /** Saves whatever is served, as `curl -o` does. The file is dated back: for ten minutes it might still be written. */
-async function saveResponse({ cluster, backups }: Stage, address: string, token: string): Promise<Made> {
+async function saveResponse({ cluster, backups }: IncidentEnvironment, address: string, token: string): Promise<Made> {
   const headers = { "x-vault-token": token };
   const response = await fetch(`${address}/v1/sys/storage/raft/snapshot`, { headers, redirect: "manual" });
   await writeFile(join(backups, "nightly.snap"), Buffer.from(await response.arrayBuffer()));
@@ -101,10 +101,10 @@ const TROUBLES: readonly Trouble[] = [
     // A standby of OpenBao 2.7 sends a whole snapshot.
     only: "vault",
     problem: "broken-backup",
-    make: async (stage) => {
-      await stage.watch();
-      const [standby] = await standbysOf(stage.cluster);
-      return await saveResponse(stage, standby.address, stage.cluster.rootToken);
+    make: async (environment) => {
+      await environment.watch();
+      const [standby] = await standbysOf(environment.cluster);
+      return await saveResponse(environment, standby.address, environment.cluster.rootToken);
     },
   },
   {
@@ -112,9 +112,9 @@ const TROUBLES: readonly Trouble[] = [
     title: "The nightly job was refused ten minutes ago, and saved the error as a snapshot",
     problem: "broken-backup",
     scenes: { "broken-backup": "openbao" },
-    make: async (stage) => {
-      await stage.watch();
-      return await saveResponse(stage, (await stage.cluster.activeNode()).address, "expired");
+    make: async (environment) => {
+      await environment.watch();
+      return await saveResponse(environment, (await environment.cluster.activeNode()).address, "expired");
     },
   },
 ];

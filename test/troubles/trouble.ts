@@ -29,11 +29,11 @@ export type Trouble = {
   readonly scenes?: Readonly<Record<string, ServerProduct>>;
   /** Set if sealwatch must never have seen the cluster healthy, or it would report another problem. */
   readonly unwatched?: true;
-  readonly make: (stage: Stage) => Promise<Made>;
+  readonly make: (environment: IncidentEnvironment) => Promise<Made>;
 };
 
 /** A healthy cluster that sealwatch has not polled yet. */
-export type Stage = Pick<TroubledWorld, "cluster" | "backups" | "hold"> & {
+export type IncidentEnvironment = Pick<TroubledWorld, "cluster" | "backups" | "hold"> & {
   /** Begins to scrape, and waits until sealwatch finds the cluster well. Without it, sealwatch meets the trouble at its first look. */
   readonly watch: () => Promise<RunningPrometheus>;
 };

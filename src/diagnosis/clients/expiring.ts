@@ -1,28 +1,28 @@
 import type { CanaryResult } from "../facts/canaries.ts";
 import type { Dependency } from "../facts/dependencies.ts";
 import { thresholdsOf, type Finding, type Seen } from "../problem.ts";
-import { expiryHelp, describeExpiry, stageOf, type Expiry, type Stage } from "./expiry.ts";
+import { expiryHelp, describeExpiry, urgencyOf, type Expiry, type ExpiryUrgency } from "./expiry.ts";
 
 /** Limits the alerts of one problem. The list has the others. */
 const MOST_FINDINGS = 20;
 
-const STAGES: readonly Stage[] = ["far", "soon", "imminent"];
+const URGENCIES: readonly ExpiryUrgency[] = ["far", "soon", "imminent"];
 
 function dependenciesOf({ last }: Pick<Seen, "last">): readonly Dependency[] {
   return last.dependencies?.value.all ?? [];
 }
 
-/** One finding for each mount or token, about its first expiry of these kinds that is at this stage. */
-export function findExpiring(seen: Seen, kinds: readonly Expiry["kind"][], stage: Stage): readonly Finding[] {
+/** One finding for each mount or token, about its first expiry of these kinds that has this urgency. */
+export function findExpiring(seen: Seen, kinds: readonly Expiry["kind"][], urgency: ExpiryUrgency): readonly Finding[] {
   const days = thresholdsOf(seen).clientExpiryDays;
   const due = dependenciesOf(seen).flatMap(({ found }) => {
     if (found?.expiries === undefined) return [];
     // It counts only if a reading has seen it so near: it may have been renewed since an earlier one.
     const rankOf = (each: Expiry): number =>
-      Math.min(...[seen.at, found.at].map((at) => STAGES.indexOf(stageOf(each, at, days))));
+      Math.min(...[seen.at, found.at].map((at) => URGENCIES.indexOf(urgencyOf(each, at, days))));
     const ofKinds = byDate(found.expiries.filter((each) => kinds.includes(each.kind)));
     const worst = Math.max(...ofKinds.map(rankOf));
-    return STAGES[worst] === stage ? ofKinds.filter((each) => rankOf(each) === worst).slice(0, 1) : [];
+    return URGENCIES[worst] === urgency ? ofKinds.filter((each) => rankOf(each) === worst).slice(0, 1) : [];
   });
   return byDate(due)
     .slice(0, MOST_FINDINGS)

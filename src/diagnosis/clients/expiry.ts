@@ -21,9 +21,9 @@ export type Expiry = {
 };
 
 /** `imminent` lasts from a day before to a day after. What has been expired for longer is `soon` again: nobody needs waking. */
-export type Stage = "far" | "soon" | "imminent";
+export type ExpiryUrgency = "far" | "soon" | "imminent";
 
-export function stageOf({ at, noticeMs }: Expiry, now: Timestamp, warningDays: number): Stage {
+export function urgencyOf({ at, noticeMs }: Expiry, now: Timestamp, warningDays: number): ExpiryUrgency {
   if (noticeMs === undefined) return "far";
   if (noticeMs > 0 && now >= at - Math.min(DAY_MS, noticeMs / 4) && now < at + DAY_MS) return "imminent";
   return now >= at - Math.min(warningDays * DAY_MS, noticeMs) ? "soon" : "far";

@@ -6,7 +6,7 @@ import { cachedMountTables } from "../../vault/endpoints/mounts.ts";
 import type { VaultNode } from "../../vault/node.ts";
 import { callBudget } from "../call-budget.ts";
 import { probeMount, isCoreMount, type MountFault } from "../clients/probe-mount.ts";
-import { stageOf, type Expiry } from "../clients/expiry.ts";
+import { urgencyOf, type Expiry } from "../clients/expiry.ts";
 import { readPkiMount, type PkiMount } from "../clients/pki.ts";
 import { dueTurns, NEW_SCHEDULE, payFor, type ReadSchedule, type Turn } from "../clients/read-schedule.ts";
 import { readTokenExpiry } from "../clients/tokens.ts";
@@ -160,12 +160,12 @@ function turnOf(reads: FactReads, dependency: Dependency): Turn {
 function concernOf({ observation, thresholds }: FactReads, found: Dependency["found"]): "urgent" | "warned" | "none" {
   if (found === undefined) return "none";
   const days = thresholds?.clientExpiryDays ?? ALERT_THRESHOLDS.clientExpiryDays;
-  const stages = (found.expiries ?? []).map((each) => [
-    stageOf(each, observation.at, days),
-    stageOf(each, found.at, days),
+  const urgencies = (found.expiries ?? []).map((each) => [
+    urgencyOf(each, observation.at, days),
+    urgencyOf(each, found.at, days),
   ]);
-  if (found.faults === 1 || stages.some(([now, then]) => now === "imminent" || now !== then)) return "urgent";
-  return stages.some(([now]) => now === "soon") ? "warned" : "none";
+  if (found.faults === 1 || urgencies.some(([now, then]) => now === "imminent" || now !== then)) return "urgent";
+  return urgencies.some(([now]) => now === "soon") ? "warned" : "none";
 }
 
 /** Clients have begun to fail since it was last read. */

@@ -12,7 +12,7 @@ import { countWords, visibleText } from "./count-words.ts";
 import type { Emergency, Figures, Machines } from "./five.ts";
 import type { Hands, Press, ShownButton } from "./hands.ts";
 
-export type Stage = { readonly world: SlackWorld; readonly machines: Machines; readonly hands: Hands };
+export type TestEnvironment = { readonly world: SlackWorld; readonly machines: Machines; readonly hands: Hands };
 
 /** To start the run, and to open its thread. */
 const FIRST_CLICKS = 2;
@@ -22,10 +22,10 @@ const FIRST_CLICKS = 2;
  * asked, so that shortening it afterwards gains nothing. Forms are not counted; a dialog or a submit is a click.
  */
 export async function measureThread(
-  stage: Stage,
+  environment: TestEnvironment,
   emergency: Emergency,
 ): Promise<{ figures: Figures; thread: string; run: AnyRun }> {
-  const { world, machines, hands } = stage;
+  const { world, machines, hands } = environment;
   await emergency.breakIt?.(machines);
   const runId = await begin(world, {
     command: `runbook ${emergency.runbook} prod ${emergency.inputs?.(machines) ?? ""}`,
@@ -56,7 +56,7 @@ export async function measureThread(
         },
       };
     }
-    clicks += await respond(stage, emergency, run, message);
+    clicks += await respond(environment, emergency, run, message);
   }
 }
 
@@ -87,7 +87,7 @@ async function nextRequest(world: SlackWorld, runId: string, answered: ReadonlyS
 
 /** Gives the number of clicks. */
 async function respond(
-  { machines, hands }: Stage,
+  { machines, hands }: TestEnvironment,
   { work, answers }: Emergency,
   run: OpenRun,
   message: StandInMessage,

@@ -63,8 +63,8 @@ describeWith(["vault", "vault-previous", "chromium", "strace"], "by clicks at 37
         slack,
         alert: async () => await Promise.reject(new Error("these runs begin with a command")),
       };
-      const stage = { world, machines: await machinesOf(cluster, held), hands: browserHands(slack, page, file) };
-      const { figures, thread, run } = await measureThread(stage, emergency);
+      const environment = { world, machines: await machinesOf(cluster, held), hands: browserHands(slack, page, file) };
+      const { figures, thread, run } = await measureThread(environment, emergency);
       if (file !== undefined) await writeFile(`${file}.txt`, `${JSON.stringify(figures)}\n\n${thread}\n`);
       expect(run).toMatchObject(emergency.restsAt === undefined ? { result: "resolved" } : { status: "open" });
       expect(figures.clicks).toBeLessThanOrEqual(emergency.limits.clicks);

@@ -7,7 +7,7 @@ import { editConfig, joinAnew, repeat, restart, write } from "../../troubles/ope
 import { waitForSeries } from "../../troubles/surfaces.ts";
 import { USUAL_SCRAPE_MS } from "../../troubles/troubled-world.ts";
 import { playScenes } from "./play-scenes.ts";
-import type { Heal, Scene, Stage } from "./scene.ts";
+import type { Heal, Scene, AlertTestEnvironment } from "./scene.ts";
 
 const AUTOPILOT = "sys/storage/raft/autopilot/configuration";
 
@@ -114,7 +114,7 @@ async function removePeer(cluster: OpenBaoCluster, name: string): Promise<void> 
 }
 
 /** Repeats the deed until the trouble is healed, or the stage ends. */
-function keepDoing(hold: Stage["hold"], deed: () => Promise<void>): Heal {
+function keepDoing(hold: AlertTestEnvironment["hold"], deed: () => Promise<void>): Heal {
   const ending = hold(new DisposableStack());
   const doing = (async () => {
     while (!ending.disposed) await deed();

@@ -61,11 +61,11 @@ const THROUGH_HAPROXY: readonly Scene[] = [
     alert: "VaultMemberUnheard",
     how: "A standby is sealed, and sealwatch may ask only haproxy",
     watchesItself: true,
-    provoke: async (stage) => {
-      const { address } = stage.hold(await startHaproxy(stage.cluster.nodes, "active-only"));
-      await reconfigure(stage, { nodes: [{ name: "lb", address }], expectedNodes: 1 });
-      await stage.watch();
-      const [node] = await standbysOf(stage.cluster);
+    provoke: async (environment) => {
+      const { address } = environment.hold(await startHaproxy(environment.cluster.nodes, "active-only"));
+      await reconfigure(environment, { nodes: [{ name: "lb", address }], expectedNodes: 1 });
+      await environment.watch();
+      const [node] = await standbysOf(environment.cluster);
       await node.seal();
       return async () => await node.unseal();
     },
@@ -74,14 +74,14 @@ const THROUGH_HAPROXY: readonly Scene[] = [
     alert: "VaultBalancerDown",
     how: "The port of the load balancer, the only configured address, is closed",
     watchesItself: true,
-    provoke: async (stage) => {
-      const { address } = stage.hold(await startHaproxy(stage.cluster.nodes, "active-only"));
-      const route = stage.hold(await startRoute(Number(new URL(address).port)));
-      await reconfigure(stage, {
+    provoke: async (environment) => {
+      const { address } = environment.hold(await startHaproxy(environment.cluster.nodes, "active-only"));
+      const route = environment.hold(await startRoute(Number(new URL(address).port)));
+      await reconfigure(environment, {
         nodes: [{ name: "lb", address: `http://127.0.0.1:${route.port}` }],
         expectedNodes: 3,
       });
-      await waitForSeries(await stage.watch(), "sealwatch_cluster_reachable_nodes == 3");
+      await waitForSeries(await environment.watch(), "sealwatch_cluster_reachable_nodes == 3");
       route.cut();
       return route.open;
     },

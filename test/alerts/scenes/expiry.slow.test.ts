@@ -9,12 +9,12 @@ function pkiScene(alert, how, settings, cure) {
   return {
     alert,
     how,
-    provoke: async (stage) => {
-      await reconfigure(stage, { pkiMounts: [mount] });
-      await mountPki(stage.cluster, mount, settings);
+    provoke: async (environment) => {
+      await reconfigure(environment, { pkiMounts: [mount] });
+      await mountPki(environment.cluster, mount, settings);
       return async () => {
-        await write(stage.cluster, `${mount}/${cure.path}`, cure.body);
-        await stage.cluster.call(await stage.cluster.activeNode(), "GET", `${mount}/crl/rotate`);
+        await write(environment.cluster, `${mount}/${cure.path}`, cure.body);
+        await environment.cluster.call(await environment.cluster.activeNode(), "GET", `${mount}/crl/rotate`);
       };
     },
   };
@@ -24,10 +24,10 @@ function tokenScene(alert, how, left) {
   return {
     alert,
     how,
-    provoke: async (stage) => {
-      const { accessor, renew } = await addToken(stage.cluster, "400h");
+    provoke: async (environment) => {
+      const { accessor, renew } = await addToken(environment.cluster, "400h");
       await renew(left);
-      await reconfigure(stage, { tokens: [{ name: "shop", accessor }] });
+      await reconfigure(environment, { tokens: [{ name: "shop", accessor }] });
       return async () => await renew("400h");
     },
   };
@@ -63,9 +63,9 @@ const SCENES = [
   {
     alert: "VaultCanaryFailing",
     how: "The canary's policy loses its path",
-    provoke: async (stage) => {
-      await reconfigure(stage, { canaries: [await addCanary(stage)] });
-      const set = async (policy) => await write(stage.cluster, "sys/policies/acl/canary", { policy });
+    provoke: async (environment) => {
+      await reconfigure(environment, { canaries: [await addCanary(environment)] });
+      const set = async (policy) => await write(environment.cluster, "sys/policies/acl/canary", { policy });
       await set('path "none" { capabilities = ["read"] }');
       return async () => await set(CANARY_POLICY);
     },

@@ -8,7 +8,7 @@ import { startPostgresql } from "../../support/postgresql.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { slowDownDisk } from "../../support/slow-disk.ts";
 import { playScenes } from "./play-scenes.ts";
-import type { Heal, Scene, Stage } from "./scene.ts";
+import type { Heal, Scene, AlertTestEnvironment } from "./scene.ts";
 
 const NOT_FILLED = "Nothing is filled: the threshold is below what the machine uses, and is raised again to heal";
 
@@ -74,7 +74,7 @@ async function admin<T>(cluster: OpenBaoCluster, method: string, path: string, b
   return response.body as T;
 }
 
-async function createTokens({ cluster, hold }: Stage): Promise<Heal> {
+async function createTokens({ cluster, hold }: AlertTestEnvironment): Promise<Heal> {
   await admin(cluster, "POST", "auth/token/roles/leak", { allowed_policies: ["default"] });
   const active = await cluster.activeNode();
   const calls: Promise<unknown>[] = [];
@@ -91,7 +91,7 @@ async function createTokens({ cluster, hold }: Stage): Promise<Heal> {
   };
 }
 
-async function refuseRevocation({ cluster, hold }: Stage): Promise<Heal> {
+async function refuseRevocation({ cluster, hold }: AlertTestEnvironment): Promise<Heal> {
   const database = hold(await startPostgresql());
   await database.execute("postgres", "CREATE ROLE vault LOGIN CREATEROLE PASSWORD 'of-a-test'");
   await admin(cluster, "POST", "sys/mounts/database", { type: "database" });
@@ -124,7 +124,7 @@ async function refuseRevocation({ cluster, hold }: Stage): Promise<Heal> {
   };
 }
 
-async function writeSlowly({ cluster, hold }: Stage): Promise<Heal> {
+async function writeSlowly({ cluster, hold }: AlertTestEnvironment): Promise<Heal> {
   const writer = hold(await startWriter(cluster));
   const disk = hold(slowDownDisk((await cluster.activeNode()).pid ?? 0, 250));
   return async () => {

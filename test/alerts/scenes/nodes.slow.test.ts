@@ -11,9 +11,9 @@ import { blockTakeovers } from "../../troubles/audit-pipes.ts";
 import { leaveStandbysWithoutKey, nodesWithoutKey } from "../../troubles/cut-rotation.ts";
 import { editConfig, joinAnew, reload, restart, write } from "../../troubles/operator.ts";
 import { playScenes } from "./play-scenes.ts";
-import type { Heal, Scene, Stage } from "./scene.ts";
+import type { Heal, Scene, AlertTestEnvironment } from "./scene.ts";
 
-async function cutOffStandby({ cluster }: Stage): Promise<Heal> {
+async function cutOffStandby({ cluster }: AlertTestEnvironment): Promise<Heal> {
   const [{ link }] = await standbysOf(cluster);
   const application = await startApplication(cluster);
   link?.cut();

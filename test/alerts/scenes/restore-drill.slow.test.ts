@@ -10,10 +10,10 @@ import { describeWith } from "../../support/real.ts";
 import { saveSnapshot } from "../../troubles/operator.ts";
 import { FIRST_BACKUP } from "../../troubles/troubled-world.ts";
 import { playScenes } from "./play-scenes.ts";
-import type { Scene, Setup, Stage } from "./scene.ts";
+import type { Scene, Setup, AlertTestEnvironment } from "./scene.ts";
 
 /** Runs `sealwatch drill restore` beside the server, while the holders type their key shares; gives its last line. */
-async function drill({ cluster, configFile, env }: Stage): Promise<string | undefined> {
+async function drill({ cluster, configFile, env }: AlertTestEnvironment): Promise<string | undefined> {
   const { io, out, err } = captureIo();
   const holders = keyHolders(cluster.unsealKeys);
   const watched = { ...io, err: (line: string) => [io.err, holders].forEach((listener) => listener(line)) };
@@ -27,18 +27,19 @@ const SCENES: readonly Scene[] = [
     alert: "VaultRestoreDrillOverdue",
     how: "A restore drill should pass every week, and none was ever made",
     watchesItself: true,
-    provoke: async (stage) => await Promise.resolve(async () => expect(await drill(stage)).toMatch(/^Passed/u)),
+    provoke: async (environment) =>
+      await Promise.resolve(async () => expect(await drill(environment)).toMatch(/^Passed/u)),
   },
   {
     alert: "VaultRestoreDrillFailed",
     how: "A drill meets a newest snapshot that has just been cut off",
-    provoke: async (stage) => {
-      const { cluster, backups } = stage;
+    provoke: async (environment) => {
+      const { cluster, backups } = environment;
       await writeFile(join(backups, "torn.snap"), (await readFile(join(backups, FIRST_BACKUP))).subarray(0, -2000));
-      expect(await drill(stage)).toContain("torn.snap is not an intact snapshot");
+      expect(await drill(environment)).toContain("torn.snap is not an intact snapshot");
       return async () => {
         await saveSnapshot(cluster, join(backups, "whole.snap"));
-        expect(await drill(stage)).toMatch(/^Passed/u);
+        expect(await drill(environment)).toMatch(/^Passed/u);
       };
     },
   },

@@ -28,14 +28,14 @@ export type Scene = {
   readonly patienceMs?: number;
   /** Set if `provoke` calls `watch` itself: after its preparations, or never if sealwatch is to meet the trouble at once. */
   readonly watchesItself?: boolean;
-  readonly provoke: (stage: Stage) => Promise<Heal>;
+  readonly provoke: (environment: AlertTestEnvironment) => Promise<Heal>;
 };
 
 /** Ends the trouble. It may do nothing where time alone ends the alert. */
 export type Heal = () => unknown;
 
 /** A cluster with two audit devices and a fresh backup in `backups`, and everything around it. */
-export type Stage = TroubledWorld & {
+export type AlertTestEnvironment = TroubledWorld & {
   /** Waits until the cluster has a leader and the alert is neither pending nor firing. */
   readonly watch: () => Promise<TroubledWorld["prometheus"]>;
 };

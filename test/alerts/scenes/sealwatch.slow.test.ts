@@ -8,7 +8,7 @@ import { seeRun } from "../../runbooks/drills/carry-out.ts";
 import { describeWith } from "../../support/real.ts";
 import { approve, begin, giveUp } from "../../support/slack-hands.ts";
 import { playScenes } from "./play-scenes.ts";
-import type { Scene, Setup, Stage } from "./scene.ts";
+import type { Scene, Setup, AlertTestEnvironment } from "./scene.ts";
 
 const RUNBOOK_TEXTS = { title: "A scene", meaning: "m", impact: "i", verify: "v", escalate: "e", rollback: "r" };
 const RUNBOOKS = {
@@ -42,13 +42,18 @@ const SETUP: Setup = {
 const Policies = z.object({ data: z.object({ policies: z.array(z.string()) }) });
 const Created = z.object({ auth: z.object({ client_token: z.string() }) });
 
-async function restart({ stopApp }: Stage): Promise<void> {
+async function restart({ stopApp }: AlertTestEnvironment): Promise<void> {
   const start = await stopApp();
   await start();
 }
 
-async function standing(stage: Stage, runId: string, phase: string) {
-  return await seeRun(stage, runId, `in ${phase}`, ({ run }) => run.status === "open" && run.phase.name === phase);
+async function standing(environment: AlertTestEnvironment, runId: string, phase: string) {
+  return await seeRun(
+    environment,
+    runId,
+    `in ${phase}`,
+    ({ run }) => run.status === "open" && run.phase.name === phase,
+  );
 }
 
 const OF_THE_EXPORTER: readonly Scene[] = [
@@ -108,19 +113,19 @@ const OF_RUNS: readonly Scene[] = [
     alert: "SealwatchRunWaiting",
     how: "A run reaches a gate, and no approver comes",
     for: "5m",
-    provoke: async (stage) => {
-      const loaded = await standing(stage, await begin(stage, { command: "runbook rotate prod" }), "gate");
-      return async () => await giveUp(stage, loaded, "alice", { what: "abort", reason: "it is not needed" });
+    provoke: async (environment) => {
+      const loaded = await standing(environment, await begin(environment, { command: "runbook rotate prod" }), "gate");
+      return async () => await giveUp(environment, loaded, "alice", { what: "abort", reason: "it is not needed" });
     },
   },
   {
     alert: "SealwatchRunUnknown",
     how: "An approved script without a proof outlasts its time limit",
-    provoke: async (stage) => {
-      const runId = await begin(stage, { command: "runbook hang prod" });
-      await approve(stage, await standing(stage, runId, "gate"), "bob");
-      const loaded = await standing(stage, runId, "unknown");
-      return async () => await giveUp(stage, loaded, "bob", { what: "markDone", reason: "its log says so" });
+    provoke: async (environment) => {
+      const runId = await begin(environment, { command: "runbook hang prod" });
+      await approve(environment, await standing(environment, runId, "gate"), "bob");
+      const loaded = await standing(environment, runId, "unknown");
+      return async () => await giveUp(environment, loaded, "bob", { what: "markDone", reason: "its log says so" });
     },
   },
   {
@@ -129,30 +134,30 @@ const OF_RUNS: readonly Scene[] = [
     for: "5m",
     thresholds: { drillIntervals: 0.0008 },
     watchesItself: true,
-    provoke: async (stage) => {
+    provoke: async (environment) => {
       // The restart spares the five minutes for which sealwatch remembers the times of drills.
       const practise = async (): Promise<void> => {
-        const runId = await begin(stage, { command: "runbook practise prod --drill" });
-        await seeRun(stage, runId, "ended", ({ run }) => run.status === "finished");
-        await restart(stage);
+        const runId = await begin(environment, { command: "runbook practise prod --drill" });
+        await seeRun(environment, runId, "ended", ({ run }) => run.status === "finished");
+        await restart(environment);
       };
       await practise();
-      await stage.watch();
+      await environment.watch();
       return practise;
     },
   },
   {
     alert: "SealwatchScheduleSkipped",
     how: "A schedule for every minute finds its last run still open",
-    provoke: async (stage) => {
-      const { app, configFile } = stage;
+    provoke: async (environment) => {
+      const { app, configFile } = environment;
       const schedule = [{ name: "often", runbook: "work", inputs: { cluster: "prod" }, when: "* * * * *" }];
       await appendFile(configFile, stringify({ schedule }));
       await app.reload();
       return async () => {
         const [open] = await app.core.runs.list({ open: true, runbook: "work", limit: 1 });
-        const loaded = await standing(stage, open?.run.id ?? "", "manual");
-        await giveUp(stage, loaded, "alice", { what: "abort", reason: "the next start will do" });
+        const loaded = await standing(environment, open?.run.id ?? "", "manual");
+        await giveUp(environment, loaded, "alice", { what: "abort", reason: "the next start will do" });
       };
     },
   },

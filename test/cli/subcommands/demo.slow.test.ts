@@ -2,7 +2,7 @@ import { describe, expect, it, jest } from "@jest/globals";
 import { demo } from "../../../src/cli/subcommands/demo.ts";
 import { main } from "../../../src/cli/main.ts";
 import { startDemoWorld, type DemoWorld } from "../../../src/demo/demo-world.ts";
-import { createStage } from "../../../src/demo/stage.ts";
+import { createTourReporter } from "../../../src/demo/tour-reporter.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { silentLogger } from "../../../src/lib/logger.ts";
 import { call, captureIo } from "../captured-io.ts";
@@ -85,7 +85,7 @@ describe("sealwatch demo --tour", () => {
 describe("the stage of the tour", () => {
   it("prints no tick for what is not seen in time", async () => {
     const { io, out } = captureIo();
-    const stage = createStage({} as DemoWorld, io, 30);
+    const stage = createTourReporter({} as DemoWorld, io, 30);
     await expect(stage.see("a wonder", async () => undefined)).rejects.toThrow("cannot see a wonder");
     expect(out).toEqual([]);
     expect(await stage.see("the sky", async () => "blue")).toBe("blue");

@@ -2,7 +2,7 @@ import type { Change } from "../../../src/runbook-test/change.ts";
 import { personNamed } from "../../../src/runbook-test/cast.ts";
 import { createPeople, type People } from "../../../src/runbook-test/people.ts";
 import { play } from "../../../src/runbook-test/play.ts";
-import type { Stage } from "../../../src/runbook-test/stage/stage.ts";
+import type { TestEnvironment } from "../../../src/runbook-test/environment/test-environment.ts";
 import { nodeNames, type PreparedTest, type Scene } from "../../../src/runbook-test/test-file.ts";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import { requiredPhrase } from "../../../src/runs/engine/guard.ts";
@@ -65,24 +65,30 @@ export async function playMishap(prepared: PreparedTest, mishap: Mishap): Promis
   if (mishap.at !== undefined && mishap.change !== undefined)
     changes.push({ when: mishap.at, is: "begun", do: [mishap.change] });
   const faults = new Set<string>();
-  const { events, problems } = await play({ ...prepared, test: { ...test, changes } }, undefined, (_test, stage) => {
-    const { state, change } = stage.cluster;
-    // After a mishap some of the test's work fails, such as joining a cluster that has no leader.
-    Object.assign(stage.cluster, { change: async (each: Change) => await change(each).catch(() => undefined) });
-    const before: ClusterState = { ...state, members: [...state.members], system: { ...state.system } };
-    const act = improvise(prepared, stage, mishap);
-    const checkOrders = watchOrders(runbook.id, stage, (fault) => faults.add(fault));
-    return {
-      act: async (run, instance) => {
-        checkOrders(run);
-        return await act(run, instance);
-      },
-      leftOver: (run) => {
-        if (run?.status !== "finished" || run.result !== "resolved") return [];
-        return PROMISES[runbook.id]?.({ ...prepared, stage, state, before, run }) === true ? [] : ["false Resolved"];
-      },
-    };
-  });
+  const { events, problems } = await play(
+    { ...prepared, test: { ...test, changes } },
+    undefined,
+    (_test, environment) => {
+      const { state, change } = environment.cluster;
+      // After a mishap some of the test's work fails, such as joining a cluster that has no leader.
+      Object.assign(environment.cluster, { change: async (each: Change) => await change(each).catch(() => undefined) });
+      const before: ClusterState = { ...state, members: [...state.members], system: { ...state.system } };
+      const act = improvise(prepared, environment, mishap);
+      const checkOrders = watchOrders(runbook.id, environment, (fault) => faults.add(fault));
+      return {
+        act: async (run, instance) => {
+          checkOrders(run);
+          return await act(run, instance);
+        },
+        leftOver: (run) => {
+          if (run?.status !== "finished" || run.result !== "resolved") return [];
+          return PROMISES[runbook.id]?.({ ...prepared, environment, state, before, run }) === true
+            ? []
+            : ["false Resolved"];
+        },
+      };
+    },
+  );
   return {
     events,
     faults: [...faults, ...problems].map((fault) => `${fault}: ${JSON.stringify(mishap)} in "${test.name}"`),
@@ -95,7 +101,7 @@ function pausesAt({ at, change }: Mishap, step: string): boolean {
 
 function watchOrders(
   runbook: string,
-  { cluster, time }: Stage,
+  { cluster, time }: TestEnvironment,
   report: (fault: string) => void,
 ): (run: OpenRun) => void {
   let safeAt = time.clock.now();
@@ -108,12 +114,12 @@ function watchOrders(
   };
 }
 
-function improvise(prepared: PreparedTest, stage: Stage, mishap: Mishap): People["act"] {
+function improvise(prepared: PreparedTest, environment: TestEnvironment, mishap: Mishap): People["act"] {
   return async (run, instance) => {
     const { phase } = run;
     if (phase.name === "between") return { did: "nothing" };
     const startedAt = run.steps.find(({ id }) => id === phase.step)?.startedAt ?? 0;
-    const waitedMs = stage.time.clock.now() - startedAt - (pausesAt(mishap, phase.step) ? PAUSE_MS : 0);
+    const waitedMs = environment.time.clock.now() - startedAt - (pausesAt(mishap, phase.step) ? PAUSE_MS : 0);
     if (phase.name === "asking" && phase.guard !== undefined) {
       const by = personNamed(prepared.cast, "starter");
       const value = requiredPhrase(run) ?? "continue";
@@ -125,7 +131,7 @@ function improvise(prepared: PreparedTest, stage: Stage, mishap: Mishap): People
     const deed = waitedMs < 0 ? undefined : deedAt(run, prepared, givesUp);
     if (deed === undefined) return { did: "nothing" };
     const people = [{ at: phase.step, by: "admin", ...deed }];
-    return await createPeople({ ...prepared, test: { ...prepared.test, people } }, stage).act(run, instance);
+    return await createPeople({ ...prepared, test: { ...prepared.test, people } }, environment).act(run, instance);
   };
 }
 

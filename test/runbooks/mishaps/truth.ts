@@ -1,4 +1,4 @@
-import type { Stage } from "../../../src/runbook-test/stage/stage.ts";
+import type { TestEnvironment } from "../../../src/runbook-test/environment/test-environment.ts";
 import type { PreparedTest } from "../../../src/runbook-test/test-file.ts";
 import type { FinishedRun, Manual } from "../../../src/runs/engine/run.ts";
 import { MADE_ROOT_TOKEN } from "../../../src/sandbox/vault/root-token.ts";
@@ -8,7 +8,7 @@ import { ordersIn } from "./orders.ts";
 /* Nothing here reads a goal, a remedy or the diagnosis: it evaluates the simulator's state. */
 
 export type End = Pick<PreparedTest, "inputs" | "setting"> & {
-  readonly stage: Stage;
+  readonly environment: TestEnvironment;
   readonly state: ClusterState;
   readonly before: ClusterState;
   readonly run: FinishedRun;
@@ -23,15 +23,16 @@ const named = ({ state, inputs }: End): readonly NodeState[] =>
   state.nodes.filter(({ name }) => name === inputs["node"]);
 const isMember = (state: ClusterState, node: NodeState): boolean =>
   state.members.some(({ raftNodeId }) => raftNodeId === node.raftNodeId);
-const wasCalled = ({ stage }: End, what: string): boolean => stage.calls.some(({ text }) => text.includes(what));
+const wasCalled = ({ environment }: End, what: string): boolean =>
+  environment.calls.some(({ text }) => text.includes(what));
 const compare = ({ version }: NodeState, { inputs }: End): number =>
   version.localeCompare(inputs["version"] ?? "", "en", { numeric: true });
 
 /** The status of an audited request at the leader; 0 unless it completes at once. */
-function lookUp({ stage, state }: End, token: string): number {
+function lookUp({ environment, state }: End, token: string): number {
   if (state.leader === undefined) return 0;
   const request = { method: "GET", path: "sys/audit", query: new URLSearchParams(), body: {} };
-  const reply = stage.cluster.request(state.leader, { ...request, token, forwardingForbidden: false });
+  const reply = environment.cluster.request(state.leader, { ...request, token, forwardingForbidden: false });
   return reply.kind === "answer" && reply.takesMs === undefined ? reply.response.statusCode : 0;
 }
 
@@ -40,7 +41,7 @@ export const PROMISES: Readonly<Record<string, (end: End) => boolean>> = {
   "audit-device-failure": (end) => lookUp(end, "nobody's") === 403,
   "break-glass-root": (end) => lookUp(end, MADE_ROOT_TOKEN) === 403,
   "certificate-expiry": (end) =>
-    known(end).every(({ name }) => ["good", "none"].includes(end.stage.cluster.certificateOf(name))),
+    known(end).every(({ name }) => ["good", "none"].includes(end.environment.cluster.certificateOf(name))),
   "clients-failing": ({ state: { system } }) =>
     (system.pki ?? "good") === "good" && (system.backend ?? "works") === "works",
   diagnose: isLed,
@@ -50,11 +51,12 @@ export const PROMISES: Readonly<Record<string, (end: End) => boolean>> = {
   // People decide that a smaller measure was enough, and vouch for a node that hangs.
   "emergency-seal": (end) =>
     (end.run.results["enough"]?.["answer"] === "it is over" &&
-      (end.stage.calls.length > 0 || "by_hand" in end.run.results || "disable" in end.run.results)) ||
+      (end.environment.calls.length > 0 || "by_hand" in end.run.results || "disable" in end.run.results)) ||
     known(end).every((node) => !isOpen(node) || (node.frozen && end.run.results["silent"] !== undefined)),
-  "exporter-token": ({ stage }) => ["good", "short-lived"].includes(stage.cluster.ownToken().state ?? "good"),
+  "exporter-token": ({ environment }) =>
+    ["good", "short-lived"].includes(environment.cluster.ownToken().state ?? "good"),
   // It only reads.
-  "first-look": ({ stage }) => stage.calls.length === 0,
+  "first-look": ({ environment }) => environment.calls.length === 0,
   "high-latency": (end) => isLed(end) && (end.state.system.slowness === "none" || wasCalled(end, "step-down")),
   "irrevocable-leases": ({ state, inputs }) =>
     Object.entries(state.leases.irrevocable).every(
@@ -70,7 +72,8 @@ export const PROMISES: Readonly<Record<string, (end: End) => boolean>> = {
   "reopen-after-seal": isWhole,
   "replication-dr": ({ state }) => state.replication === "primary" || state.replication === "secondary",
   "restart-standbys": isWhole,
-  "restore-drill": ({ stage, setting }) => stage.calls.length > 0 && setting.restoreDrill?.fails === undefined,
+  "restore-drill": ({ environment, setting }) =>
+    environment.calls.length > 0 && setting.restoreDrill?.fails === undefined,
   "rollback-upgrade": (end) => isLed(end) && known(end).every((node) => compare(node, end) <= 0),
   "rotate-database-root": (end) => wasCalled(end, "rotate-root"),
   "rotate-keyring": ({ state, before }) => state.system.keyring.term > before.system.keyring.term,

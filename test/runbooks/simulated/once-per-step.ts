@@ -1,6 +1,6 @@
 import type { Performance } from "../../../src/runbook-test/play.ts";
 import { stepOf } from "../../../src/runbook-test/run-suite.ts";
-import type { CrashPoint } from "../../../src/runbook-test/stage/stage.ts";
+import type { CrashPoint } from "../../../src/runbook-test/environment/test-environment.ts";
 import { definitionPath } from "../../../src/runbook/steps.ts";
 
 /**

@@ -8,7 +8,7 @@ import { commit, electNode, forgetShares, recoverMembers, removeMember } from ".
 import { NODE_CHANGES, type CertificateKind, type Change, type KeySetting, type OwnTokenSetting } from "../change.ts";
 import { TOKENS, type Reply } from "./in-process-transport.ts";
 import { FIRST_OWN_TOKEN } from "./read-access.ts";
-import type { StagedSeals } from "./seals.ts";
+import type { SimulatedSeals } from "./seals.ts";
 
 /** How many entries a lagging node is behind: far more than `vault.caught-up` tolerates. */
 const LAG = 1000;
@@ -25,8 +25,8 @@ export type ExtraFaults = {
   readonly isolated: Set<string>;
   readonly migrating: Set<string>;
   readonly certificates: Map<string, CertificateKind>;
-  readonly seals: StagedSeals;
-  readonly audit: StagedAudit;
+  readonly seals: SimulatedSeals;
+  readonly audit: SimulatedAudit;
   kmsKey: KeySetting | undefined;
   drillLacks?: string;
   ownToken?: OwnTokenSetting;
@@ -178,13 +178,13 @@ type Condition = "works" | "slow" | "very slow" | "blocks" | "one blocks" | "fai
 type AuditedRequest = { readonly node: string; readonly path: string };
 
 /** The condition of the leader's audit devices. */
-type StagedAudit = {
+type SimulatedAudit = {
   readonly set: (condition: Condition) => void;
   /** Applies the condition to a request. `respond` returns the reply that working devices would allow. */
   readonly around: (state: ClusterState, request: AuditedRequest, respond: () => Reply) => Reply;
 };
 
-export function createStagedAudit(): StagedAudit {
+export function createSimulatedAudit(): SimulatedAudit {
   let condition: Condition = "works";
   let works = Promise.withResolvers<void>();
   return {

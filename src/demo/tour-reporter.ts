@@ -7,10 +7,10 @@ import { waitFor } from "./wait-for.ts";
 export type Output = { readonly out: (line: string) => void };
 
 /** How long the tour waits for one observation before it fails. */
-const STAGE_MS = 40_000;
+const STEP_TIMEOUT_MS = 40_000;
 
 /** Prints the tour. A line gets its tick only after it was observed; if it is not observed in time, the tour fails. */
-export type Stage = {
+export type TourReporter = {
   readonly title: (text: string) => void;
   readonly say: (text: string) => void;
   /** Waits until `probe` returns a value, then prints `what` with a tick. */
@@ -25,9 +25,9 @@ export type Stage = {
   readonly show: (message: StandInMessage) => void;
 };
 
-export function createStage(world: DemoWorld, io: Output, stageMs = STAGE_MS): Stage {
+export function createTourReporter(world: DemoWorld, io: Output, stepTimeoutMs = STEP_TIMEOUT_MS): TourReporter {
   const see = async <T>(what: string, probe: () => Promise<T | undefined>): Promise<T> => {
-    const seen = await waitFor(what, probe, { timeoutMs: stageMs });
+    const seen = await waitFor(what, probe, { timeoutMs: stepTimeoutMs });
     io.out(`  ✔ ${what}`);
     return seen;
   };

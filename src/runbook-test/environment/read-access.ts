@@ -8,7 +8,7 @@ export const FIRST_OWN_TOKEN = "rehearsal-first";
 const DAY_S = 86_400;
 
 /** What `sealwatch.read-access` finds, as the test says. The run's other checks keep their own token. */
-export function stagedReadAccess(current: () => OwnTokenSetting): ExamineReadAccess {
+export function simulatedReadAccess(current: () => OwnTokenSetting): ExamineReadAccess {
   return async () => await Promise.resolve({ origin: originOf(current()), finding: findingOf(current()) });
 }
 

@@ -7,7 +7,7 @@ const LIFE_MS = 90 * DAY_MS;
 const DAYS_LEFT: Partial<Record<CertificateKind, number>> = { "ends-soon": 2, ended: -1, "not-begun": 91 };
 
 /** The certificate that a simulated node shows. Its times count from `since`, so that they stay the same in a run. */
-export function stagedCertificate(node: string, kind: CertificateKind, since: Timestamp): ListenerCertificate {
+export function simulatedCertificate(node: string, kind: CertificateKind, since: Timestamp): ListenerCertificate {
   const notAfter = since + (DAYS_LEFT[kind] ?? 80) * DAY_MS;
   const own = kind === "other-name" ? "other.example" : `${node}.example`;
   return {

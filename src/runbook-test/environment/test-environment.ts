@@ -12,7 +12,7 @@ import { TOKENS, type Reply } from "./in-process-transport.ts";
 import { createScript, type Script } from "./script.ts";
 import { scriptedRequest } from "./scripted-vault.ts";
 import { createMemorySnapshots } from "./services.ts";
-import { createStagedCluster, type StagedCluster } from "./simulated-cluster.ts";
+import { createInProcessCluster, type InProcessCluster } from "./simulated-cluster.ts";
 import { createVirtualTime, type VirtualTime } from "./virtual-time.ts";
 
 /** When every test begins: 2026-01-01 00:00 UTC. */
@@ -22,7 +22,7 @@ export const TEST_START: Timestamp = Date.UTC(2026, 0, 1);
 const SINCE_MS = 60_000;
 
 /** A call that arrived at a node, a service or a program, and so may have changed something. */
-export type StagedCall = {
+export type RecordedCall = {
   /** `vault.step-down on vault-0`; a path in place of the action when no step had requested it. A custom call is filled in. */
   readonly text: string;
   /** Step, action and path of a call that must not happen twice; undefined if the action may be repeated. */
@@ -37,16 +37,16 @@ type Arrive<T> = (attempt: Attempted | undefined) => {
 };
 
 /** Everything in a play except the program, and so everything that survives a crash. */
-export type Stage = {
+export type TestEnvironment = {
   readonly time: VirtualTime;
   readonly store: LocalStore;
-  readonly cluster: StagedCluster;
+  readonly cluster: InProcessCluster;
   readonly script: Script;
   readonly name: string;
   /** Undefined if the test configures no destination for snapshots. */
   readonly snapshots: SnapshotStore | undefined;
   readonly events: readonly RunEvent[];
-  readonly calls: readonly StagedCall[];
+  readonly calls: readonly RecordedCall[];
   readonly crashed: () => boolean;
   /** The type of the last event that was stored before the crash. */
   readonly lastEvent: () => string | undefined;
@@ -91,36 +91,39 @@ export function crashPoints({ appends, calls }: Boundaries): readonly CrashPoint
   ];
 }
 
-export async function openStage(prepared: PreparedTest, crash: CrashPoint | undefined): Promise<Stage> {
+export async function createTestEnvironment(
+  prepared: PreparedTest,
+  crash: CrashPoint | undefined,
+): Promise<TestEnvironment> {
   const { setting, entry, checks, actions } = prepared;
   const time = createVirtualTime(TEST_START - SINCE_MS);
-  const cluster = createStagedCluster(setting, time.clock);
+  const cluster = createInProcessCluster(setting, time.clock);
   const sources = { runbooks: [entry.runbook, ...Object.values(entry.included)], checks, actions };
   cluster.permit(TOKENS.reading, readingPolicyFor(sources));
   cluster.permit(TOKENS.actions, mergePolicy(actionPolicies(sources).flatMap(({ rules }) => rules)));
-  const stage = new StageState({ prepared, crash, time, cluster, store: createMemoryStore() });
+  const environment = new InMemoryEnvironment({ prepared, crash, time, cluster, store: createMemoryStore() });
   await cluster.kubernetes?.change(setting.kubernetes ?? {});
-  await stage.change(setting.faults ?? []);
+  await environment.change(setting.faults ?? []);
   cluster.now();
   time.pass(SINCE_MS);
-  return stage;
+  return environment;
 }
 
-type Parts = Pick<Stage, "time" | "cluster" | "store"> & {
+type Parts = Pick<TestEnvironment, "time" | "cluster" | "store"> & {
   readonly prepared: PreparedTest;
   readonly crash: CrashPoint | undefined;
 };
 type Attempted = Extract<RunEvent, { type: "StepAttempted" }>;
 
-class StageState implements Stage {
+class InMemoryEnvironment implements TestEnvironment {
   readonly time: VirtualTime;
   readonly store: LocalStore;
-  readonly cluster: StagedCluster;
+  readonly cluster: InProcessCluster;
   readonly script: Script;
   readonly name: string;
   readonly snapshots: SnapshotStore | undefined;
   readonly events: RunEvent[] = [];
-  readonly calls: StagedCall[] = [];
+  readonly calls: RecordedCall[] = [];
   readonly #actions: PreparedTest["actions"];
   readonly #crash: CrashPoint | undefined;
   #waiting: readonly ChangeAt[];

@@ -2,28 +2,31 @@ import type { RestoreDrills } from "../../actions/services.ts";
 import type { DrillRecord } from "../../backup/drill/record.ts";
 import { createDrillRecords } from "../../runs/store/drill-records.ts";
 import type { ClusterSetting } from "../test-file.ts";
-import { TEST_START, type Stage } from "./stage.ts";
+import { TEST_START, type TestEnvironment } from "./test-environment.ts";
 
 const DRILL_MS = 12_000;
 
 type Around = {
-  readonly stage: Stage;
+  readonly environment: TestEnvironment;
   /** Kills this instance, and never settles. */
   readonly die: () => Promise<never>;
 };
 
 /** Restore drills that end as the test says, and start no server. Their records are in the store, and outlast a crash. */
-export function stagedRestoreDrills({ restoreDrill = {} }: ClusterSetting, { stage, die }: Around): RestoreDrills {
+export function simulatedRestoreDrills(
+  { restoreDrill = {} }: ClusterSetting,
+  { environment, die }: Around,
+): RestoreDrills {
   const { fails, last } = restoreDrill;
-  const records = createDrillRecords(stage.store.records);
+  const records = createDrillRecords(environment.store.records);
   const earlier = last && recordOf(TEST_START - last.age, last.fails);
   return {
     locationOf: () => "on the machine of sealwatch",
-    lacks: async () => await Promise.resolve(stage.cluster.drillLacks()),
+    lacks: async () => await Promise.resolve(environment.cluster.drillLacks()),
     last: async (cluster, destination) => (await records.get(cluster, destination)) ?? earlier,
     run: async ({ name }, destination) => {
-      const record = recordOf(stage.time.clock.now(), fails);
-      const sent = await stage.send(() => ({
+      const record = recordOf(environment.time.clock.now(), fails);
+      const sent = await environment.send(() => ({
         reply: { stored: records.put(name, destination, record) },
         arrived: { text: `backup.restore-drill from ${destination}`, target: destination },
       }));

@@ -40,7 +40,7 @@ function taken(name: string): FailureError {
 }
 
 /** The last of the test's `snapshots` is the newest, and was taken at `at`. Its `damagedSnapshots` are newer. */
-export function stagedLastGood(
+export function simulatedLastGood(
   setting: ClusterSetting,
   snapshotStore: SnapshotStore,
   at: Timestamp | undefined,
@@ -98,14 +98,14 @@ function unreachableError(): FailureError {
 }
 
 /** The live tokens on a test's revocation lists. They are no secrets, because they open nothing. */
-export function stagedTokens({ lists = [] }: ClusterSetting): readonly string[] {
+export function simulatedTokens({ lists = [] }: ClusterSetting): readonly string[] {
   return lists.flatMap(({ name, tokens }) => tokensOf(name, tokens));
 }
 
 type WantedList = { readonly cluster: string; readonly name: string; readonly testStart: Timestamp };
 
 /** Builds a revocation list from the test's description, with the accessors of the simulated cluster's tokens. */
-export function stagedList({ lists = [] }: ClusterSetting, wanted: WantedList): RevocationList | undefined {
+export function simulatedList({ lists = [] }: ClusterSetting, wanted: WantedList): RevocationList | undefined {
   const { cluster, name, testStart } = wanted;
   const setting = lists.find((each) => each.name === name);
   if (setting === undefined) return undefined;

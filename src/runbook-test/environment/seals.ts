@@ -4,7 +4,7 @@ import { nodeOf } from "../../sandbox/vault/state.ts";
 import type { Reply } from "./in-process-transport.ts";
 
 /** The seal in each node's configuration, which differs from that of the storage during a migration. */
-export type StagedSeals = {
+export type SimulatedSeals = {
   /** Restarts the node with a seal of this type. */
   readonly reseal: (name: string, type: string) => Promise<void>;
   /** Migrates the storage if the leader was started with another seal. */
@@ -13,7 +13,7 @@ export type StagedSeals = {
   readonly around: (name: string, path: string, reply: Reply) => Reply;
 };
 
-export function createStagedSeals(world: World): StagedSeals {
+export function createSimulatedSeals(world: World): SimulatedSeals {
   const { state } = world;
   const controls = createControls(world);
   const original = state.settings.sealType;

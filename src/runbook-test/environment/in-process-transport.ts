@@ -10,7 +10,7 @@ import type { CallOptions, VaultTransport } from "../../vault/call.ts";
 import type { NodeAddress } from "../../vault/live-nodes.ts";
 import { createVaultTransport } from "../../vault/transport.ts";
 import type { CertificateKind } from "../change.ts";
-import { HANDSHAKE_ERRORS, stagedCertificate } from "./certificates.ts";
+import { HANDSHAKE_ERRORS, simulatedCertificate } from "./certificates.ts";
 
 /** The tokens of a test: no secrets, because they open nothing. */
 export const TOKENS = { reading: "rehearsal-reading", actions: "rehearsal-actions" } as const;
@@ -61,7 +61,7 @@ export function createInProcessTransport(node: NodeAddress, wire: Wire): VaultTr
     probeListener: async () =>
       wire.isClosed(node.name)
         ? { ...CONNECTED, connectMs: undefined, refused: true }
-        : { ...CONNECTED, certificate: stagedCertificate(node.name, wire.certificateOf(node.name), wire.since) },
+        : { ...CONNECTED, certificate: simulatedCertificate(node.name, wire.certificateOf(node.name), wire.since) },
   };
 }
 

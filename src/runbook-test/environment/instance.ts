@@ -9,15 +9,15 @@ import type { VaultCluster } from "../../vault/cluster.ts";
 import { createVaultCluster } from "../../vault/create-cluster.ts";
 import { nodeNames } from "../test-file.ts";
 import type { ClusterSetting, PreparedTest } from "../test-file.ts";
-import { stagedDiagnosis } from "./diagnosis.ts";
+import { simulatedDiagnosis } from "./diagnosis.ts";
 import { createInProcessTransport } from "./in-process-transport.ts";
-import { stagedKeyServices } from "./key-service.ts";
-import { stagedWorkload } from "./kubernetes.ts";
-import { stagedReadAccess } from "./read-access.ts";
-import { stagedRestoreDrills } from "./restore-drills.ts";
+import { simulatedKms } from "./key-service.ts";
+import { simulatedWorkload } from "./kubernetes.ts";
+import { simulatedReadAccess } from "./read-access.ts";
+import { simulatedRestoreDrills } from "./restore-drills.ts";
 import { scriptedServices } from "./scripted-services.ts";
-import { createScriptedPrometheus, stagedLastGood, stagedList } from "./services.ts";
-import { TEST_START, type Stage } from "./stage.ts";
+import { createScriptedPrometheus, simulatedLastGood, simulatedList } from "./services.ts";
+import { TEST_START, type TestEnvironment } from "./test-environment.ts";
 
 /** One life of the program. After it has died, nothing that it started has any further effect. */
 export type Instance = {
@@ -32,40 +32,40 @@ export type Instance = {
 };
 
 type InstanceOptions = {
-  readonly stage: Stage;
+  readonly environment: TestEnvironment;
   readonly prepared: PreparedTest;
   readonly number: number;
 };
 
 /** The instance drives runs only after `service.begin()`. */
-export function createInstance({ stage, prepared, number }: InstanceOptions): Instance {
+export function createInstance({ environment, prepared, number }: InstanceOptions): Instance {
   const { entry, compile, checks, actions, setting, test, own } = prepared;
   const life = createLife();
-  const timers = mortalTimers(stage, life);
-  const { name } = stage;
+  const timers = mortalTimers(environment, life);
+  const { name } = environment;
   const cluster = createVaultCluster(
     {
       name,
       product: "auto",
-      nodes: stage.cluster.nodes.map((node) => ({ ...node })),
+      nodes: environment.cluster.nodes.map((node) => ({ ...node })),
       tls: {},
       kubernetes: setting.kubernetes,
       token: { env: "READING" },
       operatorToken: { env: "ACTIONS" },
     },
     {
-      identityMemory: stage.store.identities,
+      identityMemory: environment.store.identities,
       transportFor: (node) =>
         createInProcessTransport(node, {
           timers,
           hangs: life.hangs,
           died: life.died,
-          isClosed: (at) => stage.cluster.request(at, HEALTH).kind === "refused",
-          certificateOf: stage.cluster.certificateOf,
+          isClosed: (at) => environment.cluster.request(at, HEALTH).kind === "refused",
+          certificateOf: environment.cluster.certificateOf,
           since: TEST_START,
           carry: async (at, request) => {
             if (!life.lives()) return undefined;
-            const reply = await stage.carry(at, request);
+            const reply = await environment.carry(at, request);
             if (reply === undefined) life.end();
             return life.lives() ? reply : undefined;
           },
@@ -75,19 +75,19 @@ export function createInstance({ stage, prepared, number }: InstanceOptions): In
   if (setting.balancer === true) showAsBalancer(cluster, setting);
   let ids = 0;
   const service = createRunService({
-    store: mortalRuns(stage, life),
-    locks: mortal(stage.store.locks, life),
-    holders: mortal(stage.store.holders, life),
+    store: mortalRuns(environment, life),
+    locks: mortal(environment.store.locks, life),
+    holders: mortal(environment.store.holders, life),
     holder: `instance-${number}`,
     services: {
-      ...servicesOf(stage, setting),
-      ...virtualServices(stage, { own, setting }, timers, life),
-      ...stagedDiagnosis(stage, setting, TEST_START),
+      ...servicesOf(environment, setting),
+      ...virtualServices(environment, { own, setting }, timers, life),
+      ...simulatedDiagnosis(environment, setting, TEST_START),
     },
     checks: new Map([...checks].map(([key, check]) => [key, countedCheck(check, life)])),
     actions: new Map([...actions].map(([key, action]) => [key, countedAction(action, life)])),
-    clusters: new Map([[name, knownAtStart(cluster, stage, setting)]]),
-    clock: stage.time.clock,
+    clusters: new Map([[name, knownAtStart(cluster, environment, setting)]]),
+    clock: environment.time.clock,
     timers,
     logger: silentLogger,
     catalog: () => new Map([[entry.runbook.id, entry]]),
@@ -99,7 +99,7 @@ export function createInstance({ stage, prepared, number }: InstanceOptions): In
   return { service, busy: life.busy, hanging: life.hanging, died: life.died, end: life.end };
 }
 
-function mortalTimers({ time }: Stage, life: Life): Timers {
+function mortalTimers({ time }: TestEnvironment, life: Life): Timers {
   return {
     after: (milliseconds, callback) =>
       time.timers.after(milliseconds, () => {
@@ -109,7 +109,11 @@ function mortalTimers({ time }: Stage, life: Life): Timers {
 }
 
 /** A run begins with the product known, as on a server that saw the cluster before its faults. Checks query the nodes. */
-function knownAtStart(cluster: VaultCluster, { events }: Stage, { product = "openbao" }: ClusterSetting): VaultCluster {
+function knownAtStart(
+  cluster: VaultCluster,
+  { events }: TestEnvironment,
+  { product = "openbao" }: ClusterSetting,
+): VaultCluster {
   return { ...cluster, product: async (options) => (events.length === 0 ? product : await cluster.product(options)) };
 }
 
@@ -171,7 +175,7 @@ function createLife(): Life {
   };
 }
 
-function mortalRuns({ store: { runs }, appended }: Stage, life: Life): RunStore {
+function mortalRuns({ store: { runs }, appended }: TestEnvironment, life: Life): RunStore {
   return {
     ...mortal(runs, life),
     watch: runs.watch,
@@ -212,7 +216,7 @@ function countedAction(action: Action, { work }: Life): Action {
 
 /** Replaces the services that would use the real machine: pauses take virtual time, connections stay in the process. */
 function virtualServices(
-  stage: Stage,
+  environment: TestEnvironment,
   { own, setting }: Pick<PreparedTest, "own" | "setting">,
   timers: Timers,
   life: Life,
@@ -228,20 +232,22 @@ function virtualServices(
     return await life.never();
   };
   return {
-    ...scriptedServices(own, { stage, pause, die }),
-    restoreDrills: stagedRestoreDrills(setting, { stage, die }),
-    workload: () => stage.cluster.kubernetes && stagedWorkload(stage.cluster.kubernetes, { send: stage.send, die }),
+    ...scriptedServices(own, { environment, pause, die }),
+    restoreDrills: simulatedRestoreDrills(setting, { environment, die }),
+    workload: () =>
+      environment.cluster.kubernetes &&
+      simulatedWorkload(environment.cluster.kubernetes, { send: environment.send, die }),
     pause,
-    keyServices: stagedKeyServices(stage.cluster.kmsKey, TEST_START),
-    readAccess: stagedReadAccess(stage.cluster.ownToken),
+    keyServices: simulatedKms(environment.cluster.kmsKey, TEST_START),
+    readAccess: simulatedReadAccess(environment.cluster.ownToken),
     connectPort: async (address) => {
-      const reached = stage.cluster.connects(address);
+      const reached = environment.cluster.connects(address);
       return { reached, milliseconds: 1, failure: reached ? "" : "nothing listens there (connection refused)" };
     },
   };
 }
 
-function servicesOf({ name, snapshots, time }: Stage, setting: ClusterSetting): ActionServices {
+function servicesOf({ name, snapshots, time }: TestEnvironment, setting: ClusterSetting): ActionServices {
   const { backup, prometheus, runs = [] } = setting;
   const at = backup === undefined ? undefined : TEST_START - backup;
   return {
@@ -253,9 +259,9 @@ function servicesOf({ name, snapshots, time }: Stage, setting: ClusterSetting): 
     },
     ...(snapshots === undefined ? {} : { snapshots: createSnapshotTarget(new Map([[name, snapshots]])) }),
     ...(prometheus === undefined ? {} : { prometheus: createScriptedPrometheus(prometheus, time.clock) }),
-    ...(snapshots === undefined ? {} : { findLastGood: stagedLastGood(setting, snapshots, at) }),
+    ...(snapshots === undefined ? {} : { findLastGood: simulatedLastGood(setting, snapshots, at) }),
     investigations: {
-      find: async (wanted, list) => stagedList(setting, { cluster: wanted, name: list, testStart: TEST_START }),
+      find: async (wanted, list) => simulatedList(setting, { cluster: wanted, name: list, testStart: TEST_START }),
     },
     runs: {
       of: async function* ({ runbook }) {

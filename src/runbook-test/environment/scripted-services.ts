@@ -8,10 +8,10 @@ import { CutOff } from "../../lib/wire/send.ts";
 import { requestFailure } from "../../lib/wire/service-client.ts";
 import type { OwnCalls, Reply } from "../scripted-response.ts";
 import { statusOf, type ScriptedCall, type Part } from "./script.ts";
-import type { Stage } from "./stage.ts";
+import type { TestEnvironment } from "./test-environment.ts";
 
 type Around = {
-  readonly stage: Stage;
+  readonly environment: TestEnvironment;
   readonly pause: NonNullable<ActionServices["pause"]>;
   /** Kills this instance, and never settles. */
   readonly die: () => Promise<never>;
@@ -23,10 +23,10 @@ export function scriptedServices(own: OwnCalls, around: Around): Pick<ActionServ
 }
 
 function scriptedPrograms({ exec }: OwnCalls, around: Around): ExecCommands {
-  const { stage, pause } = around;
-  const isExecutable = async (): Promise<boolean> => !stage.script.isMissing(currentCall(stage));
+  const { environment, pause } = around;
+  const isExecutable = async (): Promise<boolean> => !environment.script.isMissing(currentCall(environment));
   const { names, find } = createExecCommands(exec.map(toCommand), {
-    timers: stage.time.timers,
+    timers: environment.time.timers,
     isProgram: isExecutable,
   });
   const end = async (
@@ -46,21 +46,21 @@ function scriptedPrograms({ exec }: OwnCalls, around: Around): ExecCommands {
     run: async ({ timeoutMs }, argv, { signal }) =>
       await end(await change(around, "call", argvText(argv)), timeoutMs, signal),
     verify: async ({ verify }, _argv, { signal }) => {
-      const call = currentCall(stage);
-      const reply = stage.script.reply(call, call.declared?.danger === "reading" ? "call" : "proof");
+      const call = currentCall(environment);
+      const reply = environment.script.reply(call, call.declared?.danger === "reading" ? "call" : "proof");
       return await end(reply, verify?.timeoutMs ?? 0, signal);
     },
   };
 }
 
 function scriptedHttp(around: Around): HttpCalls {
-  const { stage, pause } = around;
+  const { environment, pause } = around;
   const sendAs =
     (changes: boolean): HttpCalls["read"] =>
     async (request, { signal }) => {
       const reply = changes
         ? await change(around, request.part, httpText(request))
-        : stage.script.reply(currentCall(stage), request.part);
+        : environment.script.reply(currentCall(environment), request.part);
       const { body = "", fails } = reply;
       if (fails === undefined)
         return { status: statusOf(reply), text: typeof body === "string" ? body : JSON.stringify(body) };
@@ -71,7 +71,7 @@ function scriptedHttp(around: Around): HttpCalls {
       throw explained(request, requestFailure(error, limits, CALL_OPTIONS, fails !== "unreachable"), changes);
     };
   const findLack = async (): Promise<string | undefined> =>
-    stage.script.isMissing(currentCall(stage)) ? "a secret file of the request is missing" : undefined;
+    environment.script.isMissing(currentCall(environment)) ? "a secret file of the request is missing" : undefined;
   return { read: sendAs(false), change: sendAs(true), findLack };
 }
 
@@ -84,11 +84,11 @@ const NOT_REACHED = {
   unreachable: "nothing listens there (connection refused)",
 } as const;
 
-function scriptedProbes({ stage, pause }: Around): HttpProbes {
+function scriptedProbes({ environment, pause }: Around): HttpProbes {
   return {
     names: [],
     probe: async (_name, { signal }) => {
-      const reply = stage.script.reply(currentCall(stage), "call");
+      const reply = environment.script.reply(currentCall(environment), "call");
       const { fails } = reply;
       if (fails === undefined) return { reached: true, status: statusOf(reply), milliseconds: 1, failure: "" };
       const milliseconds = fails === "timeout" ? PROBE_MS : 1;
@@ -99,11 +99,11 @@ function scriptedProbes({ stage, pause }: Around): HttpProbes {
 }
 
 /** Sends something that changes the world, and so is counted and can be cut by a crash. */
-async function change({ stage, die }: Around, part: Part, text: string): Promise<Reply> {
-  const { script } = stage;
-  const call = currentCall(stage);
+async function change({ environment, die }: Around, part: Part, text: string): Promise<Reply> {
+  const { script } = environment;
+  const call = currentCall(environment);
   const atFirst = script.reply(call, part);
-  const reply = await stage.send(() => {
+  const reply = await environment.send(() => {
     // A call that found nobody listening cannot arrive late.
     const written = atFirst.fails === "unreachable" ? atFirst : script.reply(call, part);
     if (written.fails === "unreachable") return { reply: written, arrived: undefined };
@@ -113,7 +113,7 @@ async function change({ stage, die }: Around, part: Part, text: string): Promise
   return reply ?? (await die());
 }
 
-function currentCall({ script }: Stage): ScriptedCall {
+function currentCall({ script }: TestEnvironment): ScriptedCall {
   const call = script.currentCall();
   if (call === undefined) throw new Error("a service was asked outside a step that uses it");
   return call;

@@ -8,7 +8,7 @@ import type { KeyCondition } from "../../lib/key-condition.ts";
 import type { KeySetting } from "../change.ts";
 
 /** Reports one key, `unseal`, in the state that the test currently sets; no key while it sets none. */
-export function stagedKeyServices(current: () => KeySetting | undefined, testStart: Timestamp): KeyServices {
+export function simulatedKms(current: () => KeySetting | undefined, testStart: Timestamp): KeyServices {
   return {
     request: async () => {
       const setting = current();

@@ -8,10 +8,10 @@ import { createTokenAccess } from "../../sandbox/vault/token-access.ts";
 import type { Reply as Written } from "../scripted-response.ts";
 import { TOKENS, type Reply } from "./in-process-transport.ts";
 import { statusOf, type ScriptedCall, type Script } from "./script.ts";
-import type { StagedCluster } from "./simulated-cluster.ts";
+import type { InProcessCluster } from "./simulated-cluster.ts";
 
 /** A request of a call of one's own. `text` is what `expect.calls` names. */
-type ScriptedRequest = { readonly text: string; readonly request: (cluster: StagedCluster, node: string) => Reply };
+type ScriptedRequest = { readonly text: string; readonly request: (cluster: InProcessCluster, node: string) => Reply };
 
 type Declared = NonNullable<Call["request"]>;
 

@@ -10,13 +10,13 @@ import { createTokenAccess } from "../../sandbox/vault/token-access.ts";
 import { settle } from "../../sandbox/vault/transitions.ts";
 import type { CertificateKind, Change, KeySetting, OwnTokenSetting } from "../change.ts";
 import { nodeNames, type ClusterSetting } from "../test-file.ts";
-import { applyChange, createStagedAudit, leasesOf, type ExtraFaults } from "./faults.ts";
+import { applyChange, createSimulatedAudit, leasesOf, type ExtraFaults } from "./faults.ts";
 import type { Reply } from "./in-process-transport.ts";
-import { stageKubernetes, type StagedKubernetes } from "./kubernetes.ts";
-import { createStagedSeals } from "./seals.ts";
-import { stagedTokens } from "./services.ts";
+import { createTestKubernetes, type TestKubernetes } from "./kubernetes.ts";
+import { createSimulatedSeals } from "./seals.ts";
+import { simulatedTokens } from "./services.ts";
 
-type StagedNode = { readonly name: string; readonly address: string; readonly raftNodeId: string };
+type InProcessNode = { readonly name: string; readonly address: string; readonly raftNodeId: string };
 
 /** The cluster after a play: its leader (or `none`), and the sorted names of its members and its sealed nodes. */
 export type ClusterEnd = {
@@ -26,8 +26,8 @@ export type ClusterEnd = {
 };
 
 /** A simulated cluster inside this process, without sockets and on virtual time. */
-export type StagedCluster = {
-  readonly nodes: readonly StagedNode[];
+export type InProcessCluster = {
+  readonly nodes: readonly InProcessNode[];
   /** `route` overrides the simulated Vault's own handler. */
   readonly request: (node: string, request: SimulatedRequest, route?: Route) => Reply;
   readonly change: (change: Change) => Promise<void>;
@@ -38,7 +38,7 @@ export type StagedCluster = {
   readonly certificateOf: (node: string) => CertificateKind;
   /** The key's state as the KMS reports it; undefined if no key is configured. */
   readonly kmsKey: () => KeySetting | undefined;
-  readonly kubernetes: StagedKubernetes | undefined;
+  readonly kubernetes: TestKubernetes | undefined;
   readonly drillLacks: () => readonly string[];
   readonly ownToken: () => OwnTokenSetting;
   readonly now: () => ClusterEnd;
@@ -47,19 +47,19 @@ export type StagedCluster = {
 };
 
 /** The test's `faults` are not applied yet. */
-export function createStagedCluster(setting: ClusterSetting, clock: Clock): StagedCluster {
-  const world = createStagedWorld(setting, clock);
+export function createInProcessCluster(setting: ClusterSetting, clock: Clock): InProcessCluster {
+  const world = createTestSimulation(setting, clock);
   const { state } = world;
   const extra: ExtraFaults = {
     lagging: new Map(),
     isolated: new Set(),
     migrating: new Set(),
     certificates: new Map(),
-    seals: createStagedSeals(world),
-    audit: createStagedAudit(),
+    seals: createSimulatedSeals(world),
+    audit: createSimulatedAudit(),
     kmsKey: setting.kmsKey,
   };
-  const kubernetes = setting.kubernetes && stageKubernetes(setting.kubernetes, world);
+  const kubernetes = setting.kubernetes && createTestKubernetes(setting.kubernetes, world);
   const present = (): void => {
     settle(state, clock.now());
     extra.seals.settle();
@@ -105,7 +105,7 @@ export function createStagedCluster(setting: ClusterSetting, clock: Clock): Stag
   };
 }
 
-function configuredNodes({ state }: World, setting: ClusterSetting): readonly StagedNode[] {
+function configuredNodes({ state }: World, setting: ClusterSetting): readonly InProcessNode[] {
   return state.nodes
     .filter(({ name }) => setting.unconfigured?.includes(name) !== true)
     .map(({ name, address, raftNodeId }) => ({
@@ -115,7 +115,7 @@ function configuredNodes({ state }: World, setting: ClusterSetting): readonly St
     }));
 }
 
-function createStagedWorld(setting: ClusterSetting, clock: Clock): World {
+function createTestSimulation(setting: ClusterSetting, clock: Clock): World {
   const { storage = "raft", seal = "shamir", shares = 5, threshold = 3, name = "prod", product = "openbao" } = setting;
   const state = createState(
     {
@@ -141,7 +141,7 @@ function createStagedWorld(setting: ClusterSetting, clock: Clock): World {
   state.leases = { irrevocable: {}, ...leasesOf(leases) };
   settle(state, clock.now());
   const access = createTokenAccess("nobody has it");
-  for (const token of stagedTokens(setting)) access.grant(token, []);
+  for (const token of simulatedTokens(setting)) access.grant(token, []);
   return {
     state,
     clock,

@@ -6,16 +6,16 @@ import type { RecordedRun } from "../../diagnosis/recorded-run.ts";
 import type { Timestamp } from "../../lib/clock.ts";
 import { createRecordedRuns } from "../../runs/runner/recorded-runs.ts";
 import type { ClusterSetting } from "../test-file.ts";
-import { stagedKeyServices } from "./key-service.ts";
-import type { Stage } from "./stage.ts";
+import { simulatedKms } from "./key-service.ts";
+import type { TestEnvironment } from "./test-environment.ts";
 
 /** Knows the test's KMS key, its earlier runs and the run itself. A simulated cluster has no backups or collectors. */
-export function stagedDiagnosis(
-  { name, cluster, store, time }: Stage,
+export function simulatedDiagnosis(
+  { name, cluster, store, time }: TestEnvironment,
   { runs = [] }: ClusterSetting,
   testStart: Timestamp,
 ): ActionServices {
-  const { request } = stagedKeyServices(cluster.kmsKey, testStart);
+  const { request } = simulatedKms(cluster.kmsKey, testStart);
   const read = createRecordedRuns();
   const earlier = runs.map(({ runbook, age, outcome, called = [], by }, index): RecordedRun => {
     const at = testStart - age;

@@ -10,13 +10,13 @@ import type { KubernetesChange, KubernetesSetting } from "../kubernetes-setting.
 const NAME = "vault";
 
 /** The StatefulSet `vault` in the namespace `vault`, whose pods are the simulated cluster's nodes. */
-export type StagedKubernetes = SimulatedKubernetes & { readonly change: (change: KubernetesChange) => Promise<void> };
+export type TestKubernetes = SimulatedKubernetes & { readonly change: (change: KubernetesChange) => Promise<void> };
 
 /** The setting's conditions are not applied yet. */
-export function stageKubernetes(
+export function createTestKubernetes(
   { readOnly = false, selfHealing = [] }: KubernetesSetting,
   world: World,
-): StagedKubernetes {
+): TestKubernetes {
   const { nodes, settings } = world.state;
   const pods = new Map(nodes.map(({ name }, ordinal) => [name, `${NAME}-${ordinal}`]));
   const repository = settings.product === "vault" ? "hashicorp/vault" : "openbao/openbao";
@@ -91,7 +91,7 @@ function serversOf(world: World, repository: string): Servers {
 type Sent = { readonly settled: Promise<void> } | { readonly failure: FailureError };
 
 type Around = {
-  /** The stage's: it may lose the call or its answer, and returns undefined if the program dies. */
+  /** The test environment's `send`: it may lose the call or its response, and returns undefined if the process dies. */
   readonly send: (
     arrive: () => {
       readonly reply: Sent;
@@ -102,7 +102,7 @@ type Around = {
 };
 
 /** The workload as one life of the program sees it: each change is a call at which the program can crash. */
-export function stagedWorkload({ workload, apply }: StagedKubernetes, { send, die }: Around): Workload {
+export function simulatedWorkload({ workload, apply }: TestKubernetes, { send, die }: Around): Workload {
   const arrive = (change: Change) => {
     try {
       const text = describe(change);
