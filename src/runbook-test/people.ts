@@ -2,27 +2,34 @@ import { isWithdrawn } from "../runs/engine/guard.ts";
 import type { FinishedRun, OpenRun } from "../runs/engine/run.ts";
 import { watchedStops } from "../runs/engine/stops.ts";
 import { personNamed } from "./cast.ts";
-import { requestOf } from "./scene-request.ts";
-import { actorsOf, deedOf, defaultScene, fits, sceneWords, unscriptedConfirmation } from "./scenes.ts";
+import { requestOf } from "./interaction-request.ts";
+import {
+  actorsOf,
+  deedOf,
+  defaultInteraction,
+  fits,
+  describeInteraction,
+  unscriptedConfirmation,
+} from "./interactions.ts";
 import { isExcused, isInShipped, isShippedPrompt } from "./shipped-steps.ts";
 import type { Instance } from "./environment/instance.ts";
 import type { TestEnvironment } from "./environment/test-environment.ts";
-import { ALERT, type PreparedTest, type Scene } from "./test-file.ts";
+import { ALERT, type PreparedTest, type Interaction } from "./test-file.ts";
 
 /** `ended`: people aborted the run, because after the crash its call had an unknown or only partial effect. */
 type Acted = { readonly did: "nothing" | "something" | "ended" } | { readonly did: "problem"; readonly why: string };
 
-/** The scripted people of a test. They play its scenes in order, but follow an included shipped runbook's order. */
+/** The scripted users of a test. They perform its interactions in order, but follow an included shipped runbook's order. */
 export type People = {
-  /** Plays the next scene, if the run has reached it. */
+  /** Performs the next interaction, if the run has reached it. */
   readonly act: (run: OpenRun, instance: Instance) => Promise<Acted>;
-  /** Describes the scenes that the run never reached. */
+  /** Describes the interactions that the run never reached. */
   readonly leftOver: (run: OpenRun | FinishedRun | undefined) => readonly string[];
   /** Describes the refusals that were not tried, which in a test that passes means that their step is not asked. */
   readonly unchecked?: () => readonly string[];
 };
 
-/** A scene is repeated at most this often after a crash has voided it. */
+/** An interaction is repeated at most this often after a crash has voided it. */
 const MAX_REPEATS = 3;
 
 export function createPeople({ test, cast, entry }: PreparedTest, environment: TestEnvironment): People {
@@ -32,30 +39,30 @@ export function createPeople({ test, cast, entry }: PreparedTest, environment: T
 type Around = Pick<PreparedTest, "cast" | "entry"> & { readonly environment: TestEnvironment };
 
 class ScriptedPeople implements People {
-  readonly #scenes: readonly Scene[];
+  readonly #interactions: readonly Interaction[];
   readonly #around: Around;
-  readonly #repeats = new Map<Scene, number>();
-  readonly #played = new Set<Scene>();
-  #current: Scene | undefined;
-  /** Index of the next person in the current scene. */
+  readonly #repeats = new Map<Interaction, number>();
+  readonly #played = new Set<Interaction>();
+  #current: Interaction | undefined;
+  /** Index of the next person in the current interaction. */
   #actor = 0;
   #due: number | undefined;
   #expiring: string | undefined;
   #idle: { readonly events: number; readonly since: number } | undefined;
 
-  constructor(scenes: readonly Scene[], around: Around) {
-    this.#scenes = scenes;
+  constructor(interactions: readonly Interaction[], around: Around) {
+    this.#interactions = interactions;
     this.#around = around;
   }
 
   act = async (run: OpenRun, instance: Instance): Promise<Acted> => {
     this.#noteExpiry(run);
-    const scene = this.#turnTo(run);
-    const confirmation = unscriptedConfirmation(run, scene);
+    const interaction = this.#turnTo(run);
+    const confirmation = unscriptedConfirmation(run, interaction);
     if (confirmation !== undefined) return await this.#send(confirmation, "starter", { run, instance });
-    if (scene !== undefined && fits(scene, run)) {
-      if (this.#isTooEarly(scene)) return { did: "nothing" };
-      return deedOf(scene) === "expire" ? this.#letExpire(run) : await this.#play(scene, run, instance);
+    if (interaction !== undefined && fits(interaction, run)) {
+      if (this.#isTooEarly(interaction)) return { did: "nothing" };
+      return deedOf(interaction) === "expire" ? this.#letExpire(run) : await this.#play(interaction, run, instance);
     }
     const standIn = this.#standIn(run);
     if (standIn !== undefined) return await this.#send(standIn, actorsOf(standIn)[0] ?? "", { run, instance });
@@ -67,27 +74,31 @@ class ScriptedPeople implements People {
     return isInShipped(this.#around.entry, step);
   }
 
-  #unplayed(): readonly Scene[] {
-    return this.#scenes.filter((scene) => !this.#played.has(scene));
+  #unplayed(): readonly Interaction[] {
+    return this.#interactions.filter((interaction) => !this.#played.has(interaction));
   }
 
-  /** A scene inside a shipped runbook is due whenever the run is at its step, and holds up no other. */
-  #turnTo({ phase }: OpenRun): Scene | undefined {
+  /** An interaction inside a shipped runbook is due whenever the run is at its step, and blocks no other. */
+  #turnTo({ phase }: OpenRun): Interaction | undefined {
     const step = phase.name === "between" ? "" : phase.step;
-    const scene = this.#unplayed().find(({ at }) => (this.#isShipped(step) ? at === step : !this.#isShipped(at)));
-    if (scene !== this.#current) {
-      this.#current = scene;
+    const interaction = this.#unplayed().find(({ at }) => (this.#isShipped(step) ? at === step : !this.#isShipped(at)));
+    if (interaction !== this.#current) {
+      this.#current = interaction;
       this.#actor = 0;
       this.#due = undefined;
     }
-    return scene;
+    return interaction;
   }
 
   /** What happens at a shipped runbook's question or task that the test does not script. */
-  #standIn(run: OpenRun): Scene | undefined {
+  #standIn(run: OpenRun): Interaction | undefined {
     const { phase } = run;
     if (phase.name !== "asking" && phase.name !== "manual") return undefined;
-    if (!this.#isShipped(phase.step) || !waitsForHuman(run) || this.#scenes.some((scene) => fits(scene, run)))
+    if (
+      !this.#isShipped(phase.step) ||
+      !waitsForHuman(run) ||
+      this.#interactions.some((interaction) => fits(interaction, run))
+    )
       return undefined;
     const next = this.#unplayed().find(
       ({ at, abort }) => abort !== undefined || !isShippedPrompt(this.#around.entry, at),
@@ -95,7 +106,7 @@ class ScriptedPeople implements People {
     // The step at which the test aborts may not be asked any more, and the run would go on to a gate.
     const aborts =
       next?.abort !== undefined && next.refused === undefined && isShippedPrompt(this.#around.entry, next.at);
-    return aborts ? { ...next, at: phase.step } : defaultScene(phase);
+    return aborts ? { ...next, at: phase.step } : defaultInteraction(phase);
   }
 
   /** Nobody is missed until each stop condition has been polled again, also by an instance that first takes over. */
@@ -117,16 +128,16 @@ class ScriptedPeople implements People {
       wasAborted: run?.status === "finished" && run.result === "aborted",
     };
     return this.#unplayed()
-      .filter((scene) => !isExcused(entry, scene, course))
-      .map((scene) => `the run never came to where ${sceneWords(scene)}`);
+      .filter((interaction) => !isExcused(entry, interaction, course))
+      .map((interaction) => `the run never came to where ${describeInteraction(interaction)}`);
   };
 
   unchecked = (): readonly string[] =>
     this.#unplayed()
       .filter(({ refused }) => refused !== undefined)
-      .map(sceneWords);
+      .map(describeInteraction);
 
-  /** An `expire` scene ends when its gate closes. */
+  /** An `expire` interaction ends when its gate closes. */
   #noteExpiry(run: OpenRun | FinishedRun): void {
     const record = run.gates.find(({ gate }) => gate.id === this.#expiring);
     if (record === undefined || record.outcome === "open") return;
@@ -139,7 +150,7 @@ class ScriptedPeople implements People {
     return { did: "nothing" };
   }
 
-  #isTooEarly({ after }: Scene): boolean {
+  #isTooEarly({ after }: Interaction): boolean {
     const { clock, timers } = this.#around.environment.time;
     if (after === undefined || this.#actor > 0) return false;
     if (this.#due === undefined) {
@@ -149,38 +160,43 @@ class ScriptedPeople implements People {
     return clock.now() < this.#due;
   }
 
-  async #play(scene: Scene, run: OpenRun, instance: Instance): Promise<Acted> {
-    if (scene.alert !== undefined) {
-      await Promise.race([instance.service.noteAlert(ALERT, scene.alert), instance.died]);
+  async #play(interaction: Interaction, run: OpenRun, instance: Instance): Promise<Acted> {
+    if (interaction.alert !== undefined) {
+      await Promise.race([instance.service.noteAlert(ALERT, interaction.alert), instance.died]);
       return this.#toNext();
     }
-    const names = actorsOf(scene);
+    const names = actorsOf(interaction);
     const name = names[this.#actor] ?? "";
     this.#actor++;
     if (this.#actor >= names.length) this.#toNext();
-    return await this.#send(scene, name, { run, instance });
+    return await this.#send(interaction, name, { run, instance });
   }
 
-  async #send(scene: Scene, name: string, { run, instance }: RequestTarget): Promise<Acted> {
+  async #send(interaction: Interaction, name: string, { run, instance }: RequestTarget): Promise<Acted> {
     const { cast, environment } = this.#around;
-    const request = requestOf(scene, personNamed(cast, name), { run, cast });
+    const request = requestOf(interaction, personNamed(cast, name), { run, cast });
     // If the program dies during the request, the request still counts: the crash comes after the append.
     const result = await Promise.race([instance.service.request(request), instance.died]);
     if (result === undefined || environment.crashed()) return { did: "something" };
     const got = result.ok ? undefined : result.code;
-    if (got === scene.refused) return { did: "something" };
-    const wanted = scene.refused === undefined ? "" : `; "${scene.refused}" was expected`;
+    if (got === interaction.refused) return { did: "something" };
+    const wanted = interaction.refused === undefined ? "" : `; "${interaction.refused}" was expected`;
     const why = result.ok ? "was not refused" : `was refused: ${result.why} (${result.code})`;
-    return { did: "problem", why: `${name} wanted to ${deedOf(scene)} at "${scene.at}" and ${why}${wanted}` };
+    return {
+      did: "problem",
+      why: `${name} wanted to ${deedOf(interaction)} at "${interaction.at}" and ${why}${wanted}`,
+    };
   }
 
-  /** Repeats an earlier scene, because the crash voided it or the program asks again. */
+  /** Repeats an earlier interaction, because the crash voided it or the run asks again. */
   async #repeat(run: OpenRun, instance: Instance): Promise<Acted> {
     // People who retried a call that failed would not retry one that the crash left in doubt.
     const isInDoubt = run.phase.name === "unknown" && isLeftToPeople(run, this.#around.environment);
     const again = [...this.#played]
-      .filter((scene) => !isInDoubt || scene.retry === undefined)
-      .findLast((scene) => scene.refused === undefined && fits(scene, run) && hasMoreToSay(scene, run));
+      .filter((interaction) => !isInDoubt || interaction.retry === undefined)
+      .findLast(
+        (interaction) => interaction.refused === undefined && fits(interaction, run) && hasMoreToSay(interaction, run),
+      );
     const times = again === undefined ? 0 : (this.#repeats.get(again) ?? 0);
     if (again !== undefined && times < MAX_REPEATS) {
       this.#repeats.set(again, times + 1);
@@ -204,16 +220,17 @@ function isLeftToPeople({ phase }: OpenRun, environment: TestEnvironment): boole
   return (phase.name === "unknown" || phase.name === "stuck") && phase.step === environment.diedInCallOf();
 }
 
-/** Whether one of the scene's people has not yet voted at the open gate. */
-function hasMoreToSay(scene: Scene, { phase }: OpenRun): boolean {
+/** Whether one of the interaction's users has not yet voted at the open gate. */
+function hasMoreToSay(interaction: Interaction, { phase }: OpenRun): boolean {
   const votes = phase.name === "gate" ? phase.gate.votes.map(({ by }) => by.id) : [];
-  return actorsOf(scene).some((name) => !votes.includes(name));
+  return actorsOf(interaction).some((name) => !votes.includes(name));
 }
 
 type RequestTarget = { readonly run: OpenRun; readonly instance: Instance };
 
-function nobody(run: OpenRun, scene: Scene | undefined): Acted {
-  const next = scene === undefined ? "`people` has nobody left" : `next in \`people\` ${sceneWords(scene)}`;
+function nobody(run: OpenRun, interaction: Interaction | undefined): Acted {
+  const next =
+    interaction === undefined ? "`people` has nobody left" : `next in \`people\` ${describeInteraction(interaction)}`;
   const cause = run.phase.name === "stuck" ? `. The step failed: ${run.phase.failure.message}` : "";
   return { did: "problem", why: `${standing(run)} and waits for a human, but ${next}${cause}` };
 }

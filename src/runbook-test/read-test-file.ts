@@ -97,10 +97,10 @@ function ofTest(test: TestCase, { at, cast, entry, shared }: TestContext): reado
       ...(when === "start" ? [] : step(when, "changes", index, "when")),
       ...changeProblems(all, [...at, "changes", index, "do"], nodes),
     ]),
-    ...test.people.flatMap((scene, index) => [
-      ...(isGone(entry, scene.at) ? [] : step(scene.at, "people", index, "at")),
-      ...[scene.by].flat().flatMap((name) => person(name, "people", index, "by")),
-      ...(scene.assign === undefined ? [] : person(scene.assign, "people", index, "assign")),
+    ...test.people.flatMap((interaction, index) => [
+      ...(isGone(entry, interaction.at) ? [] : step(interaction.at, "people", index, "at")),
+      ...[interaction.by].flat().flatMap((name) => person(name, "people", index, "by")),
+      ...(interaction.assign === undefined ? [] : person(interaction.assign, "people", index, "assign")),
     ]),
     ...path.flatMap((each, index) => (isGone(entry, each) ? [] : step(each, "expect", "path", index))),
     ...(["reaches", "neverReaches"] as const).flatMap((key) =>

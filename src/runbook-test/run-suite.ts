@@ -101,7 +101,7 @@ export function testText({ name, flops, crashes, leftToPeople, unchecked = [] }:
     crashes === 0 ? "" : ` (killed ${crashes} times${leftToPeople === 0 ? "" : `, ${leftToPeople} left to people`})`;
   return [
     `${flops.length === 0 ? "ok    " : "FAILED"} ${name}${killed}`,
-    ...unchecked.map((scene) => `  not checked, because this step is no longer asked here: ${scene}`),
+    ...unchecked.map((interaction) => `  not checked, because this step is no longer asked here: ${interaction}`),
     ...flops.flatMap(flopText),
   ];
 }

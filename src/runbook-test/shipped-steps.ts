@@ -1,6 +1,6 @@
 import type { CatalogEntry } from "../runbook/catalog/load.ts";
 import { definitionPath, parentOf, stepAtPath } from "../runbook/steps.ts";
-import type { Expectation, Scene } from "./test-file.ts";
+import type { Expectation, Interaction } from "./test-file.ts";
 
 /** The steps that release 1.0.0 put to people in cases in which the runbook now goes on without them. */
 const NOW_OPTIONAL_PROMPTS: Readonly<Record<string, readonly string[]>> = {
@@ -31,21 +31,21 @@ function isNowOptional(entry: CatalogEntry, path: string): boolean {
   return false;
 }
 
-type Course = { readonly played: readonly Scene[]; readonly wasAborted: boolean };
+type Course = { readonly played: readonly Interaction[]; readonly wasAborted: boolean };
 
 /**
- * Whether a release explains why the run never came to this scene. Any other scene that was not played is a claim that
- * nothing checked.
+ * Whether a change between releases explains why the run never reached this interaction. Any other unperformed
+ * interaction is an unchecked assertion.
  */
-export function isExcused(entry: CatalogEntry, scene: Scene, { played, wasAborted }: Course): boolean {
-  if (!isInShipped(entry, scene.at)) return false;
-  if (isNowOptional(entry, scene.at)) return true;
-  if (scene.refused !== undefined) return false;
+export function isExcused(entry: CatalogEntry, interaction: Interaction, { played, wasAborted }: Course): boolean {
+  if (!isInShipped(entry, interaction.at)) return false;
+  if (isNowOptional(entry, interaction.at)) return true;
+  if (interaction.refused !== undefined) return false;
   // A release may leave out what depended on a skipped step.
   const hasSkipped = played.some(({ at, skip, refused }) => skip !== undefined && !refused && isInShipped(entry, at));
   return (
-    (scene.skip !== undefined && hasSkipped) ||
-    (scene.abort !== undefined && wasAborted && isShippedPrompt(entry, scene.at))
+    (interaction.skip !== undefined && hasSkipped) ||
+    (interaction.abort !== undefined && wasAborted && isShippedPrompt(entry, interaction.at))
   );
 }
 

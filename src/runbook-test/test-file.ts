@@ -153,7 +153,7 @@ const ChangeAt = z.strictObject({
   do: z.array(Change).min(1).describe("What changes, in order."),
 });
 
-/** What a person can do at a step; a scene has exactly one of these. */
+/** The actions that a user can take at a step; an interaction has exactly one of these. */
 const DEEDS = {
   approve: z
     .union([z.literal(true), NonEmptyText], "true, or the phrase that is typed")
@@ -185,7 +185,7 @@ export type Deed = keyof typeof DEEDS;
 const DEED_NAMES = Object.keys(DEEDS) as readonly Deed[];
 
 /** What a person does when the run has reached a step. */
-const Scene = z
+const Interaction = z
   .strictObject({
     at: StepPath.describe("The step that the run has reached."),
     by: z
@@ -201,7 +201,7 @@ const Scene = z
       .optional()
       .describe("The request must be refused for this reason, leaving the run unchanged."),
   })
-  .refine((scene) => deedsOf(scene).length === 1, {
+  .refine((interaction) => deedsOf(interaction).length === 1, {
     error: `exactly one of ${DEED_NAMES.join(", ")} is wanted`,
   });
 
@@ -265,7 +265,7 @@ const TestCase = z.strictObject({
   dryRun: z.boolean().default(false).describe("Reads and plans only."),
   breakGlass: Role.optional().describe("The role that may pass gates alone; default: break-glass is off."),
   changes: z.array(ChangeAt).default([]).describe("How the world changes while the run goes on."),
-  people: z.array(Scene).default([]).describe("Who does what, in this order."),
+  people: z.array(Interaction).default([]).describe("Who does what, in this order."),
   expect: Expectation,
 });
 
@@ -289,14 +289,14 @@ export const RunbookTestFile = z.strictObject({
 });
 
 export type ClusterSetting = z.infer<typeof ClusterSetting>;
-export type Scene = z.infer<typeof Scene>;
+export type Interaction = z.infer<typeof Interaction>;
 export type ChangeAt = z.infer<typeof ChangeAt>;
 export type TestCase = z.infer<typeof TestCase>;
 export type Expectation = z.infer<typeof Expectation>;
 export type RunbookTestFile = z.infer<typeof RunbookTestFile>;
 
-export function deedsOf(scene: Readonly<Partial<Record<Deed, unknown>>>): readonly Deed[] {
-  return DEED_NAMES.filter((name) => scene[name] !== undefined);
+export function deedsOf(interaction: Readonly<Partial<Record<Deed, unknown>>>): readonly Deed[] {
+  return DEED_NAMES.filter((name) => interaction[name] !== undefined);
 }
 
 /** For editors; draft 2020-12. */

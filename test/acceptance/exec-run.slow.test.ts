@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, it, jest } from "@jest/globals";
 import { stringify } from "yaml";
 import type { OpenBaoNode } from "../../src/demo/openbao/openbao.ts";
-import { approvedBy, carryOut, inTurn, type Scene } from "../runbooks/drills/carry-out.ts";
+import { approvedBy, carryOut, inTurn, type StepHandler } from "../runbooks/drills/carry-out.ts";
 import { startDrill, type DrillOptions } from "../runbooks/drills/drill-world.ts";
 import { textOf } from "../runbooks/drills/path-of.ts";
 import { approve } from "../support/slack-hands.ts";
@@ -93,7 +93,7 @@ describeWith(["openbao", "openssl"], "a run that has a configured program do its
     const [node] = cluster.nodes as readonly [OpenBaoNode];
     await writeFile(join(node.directory, `${node.name}.pid`), String(node.pid));
     await rename(join(node.directory, AUDIT_FILE), join(node.directory, `${AUDIT_FILE}.1`));
-    const gate: Scene = async (moment) => {
+    const gate: StepHandler = async (moment) => {
       await approve(world, moment.loaded, "alice");
       await slack.waitForEphemeral(PEOPLE.alice, ({ text }) => text.includes("may not approve"));
       expect(await isThere(node)).toBe(false);
@@ -124,7 +124,7 @@ describeWith(["openbao", "openssl"], "a run that has a configured program do its
     await writeFile(join(node.directory, `${node.name}.pid`), String(node.pid));
     await rename(join(node.directory, AUDIT_FILE), join(node.directory, `${AUDIT_FILE}.1`));
     const ran = async (): Promise<string> => await readFile(join(node.directory, "runs"), "utf8");
-    const repaired: Scene = async (moment) => {
+    const repaired: StepHandler = async (moment) => {
       expect(await ran()).toBe("ran\n");
       expect(JSON.stringify(moment.loaded.run.notes)).toContain("is-there");
       await writeFile(join(directory, "programs", "reopen"), REOPEN);

@@ -16,7 +16,7 @@ import { describeWith } from "../support/real.ts";
 import { writeRules } from "../support/rules.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 
-/** The alerts that this file sees on a real cluster; `scenes/` has them all. */
+/** The alerts that this file sees on a real cluster; `cases/` has them all. */
 const PLAYED = new Set([
   "SealwatchCollectorFailing",
   "VaultAuditBlocked",

@@ -14,7 +14,7 @@ import { restartWithoutKey, unsealAfterRotation } from "./after-rotation.ts";
 import { callCrowd } from "./crowd.ts";
 import { chooseFaults } from "./faults.ts";
 import { checkIdle, checkRecords, keepScraping } from "./promises.ts";
-import { SCENES } from "./scenes.ts";
+import { SCENARIOS } from "./scenarios.ts";
 import { startWorld } from "./world.ts";
 
 const Options = z.object({
@@ -41,7 +41,7 @@ await using world = await startWorld(product);
 const endAt = performance.now() + minutes * 60_000;
 const findings = new Set<string>();
 const flooded: string[] = [];
-const counts = { faults: 0, scenes: 0, clicks: 0, scrapes: 0 };
+const counts = { faults: 0, scenarios: 0, clicks: 0, scrapes: 0 };
 const goesOn = (): boolean => findings.size === 0 && performance.now() < endAt;
 const note = (found: readonly string[]): void => found.forEach((finding) => findings.add(finding));
 
@@ -59,7 +59,7 @@ do {
     say(`${name} had sealed itself after a rotation, and is unsealed`);
   for (const name of await restartWithoutKey(world)) say(`${name} lacked a key after a rotation, and is restarted`);
   note(await checkIdle(world, flooded));
-  if (goesOn()) await playScene();
+  if (goesOn()) await runScenario();
 } while (goesOn());
 ending.abort();
 await Promise.all(scraping);
@@ -79,12 +79,12 @@ async function storm(): Promise<void> {
   await crowd.dismiss();
 }
 
-async function playScene(): Promise<void> {
-  const scenes = Object.entries(SCENES);
-  const [name = "", scene] = scenes[counts.scenes % scenes.length] ?? [];
+async function runScenario(): Promise<void> {
+  const scenarios = Object.entries(SCENARIOS);
+  const [name = "", scenario] = scenarios[counts.scenarios % scenarios.length] ?? [];
   say(name);
-  counts.scenes += 1;
-  await scene?.({ world, dice: newDice(), flooded }).catch((error: unknown) =>
+  counts.scenarios += 1;
+  await scenario?.({ world, dice: newDice(), flooded }).catch((error: unknown) =>
     findings.add(`${name}: ${String(error)}`),
   );
 }

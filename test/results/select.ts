@@ -1,5 +1,5 @@
 import { suggestion } from "../../src/lib/nearest.ts";
-import { WITHOUT_SCENE, type Proof } from "./subjects.ts";
+import { WITHOUT_TEST_CASE, type Proof } from "./subjects.ts";
 
 const OPTION = /^--(?<kind>runbook|alert)(?:=(?<name>.*))?$/u;
 
@@ -31,6 +31,8 @@ function choose(proofs: readonly Proof[], kind: string, name: string): readonly 
   );
   const found = known.get(name);
   if (found !== undefined) return found;
-  const hint = Object.hasOwn(WITHOUT_SCENE, name) ? `: ${WITHOUT_SCENE[name]}` : suggestion(name, [...known.keys()]);
+  const hint = Object.hasOwn(WITHOUT_TEST_CASE, name)
+    ? `: ${WITHOUT_TEST_CASE[name]}`
+    : suggestion(name, [...known.keys()]);
   throw new Error(`cannot find a test of the ${kind} "${name}"${hint}`);
 }

@@ -2,7 +2,7 @@ import { beforeAll, describe, expect, it } from "@jest/globals";
 import { rulesOf, shippedRuleFiles } from "../../src/alerting/rule-files.ts";
 import { tierOf } from "../support/tiers.ts";
 import { jestArguments } from "./select.ts";
-import { listProofs, MAIN_RUNBOOKS, RUNBOOKS, WITHOUT_SCENE, type Proof } from "./subjects.ts";
+import { listProofs, MAIN_RUNBOOKS, RUNBOOKS, WITHOUT_TEST_CASE, type Proof } from "./subjects.ts";
 
 let proofs: readonly Proof[];
 beforeAll(async () => {
@@ -28,7 +28,7 @@ describe("the tests on real servers", () => {
   it("provoke every alert, or say why they cannot", async () => {
     const alerts = new Set((await shippedRuleFiles()).flatMap(rulesOf).map(({ alert }) => alert));
 
-    expect([...subjects(({ kind }) => kind === "alert"), ...Object.keys(WITHOUT_SCENE)].sort()).toEqual(
+    expect([...subjects(({ kind }) => kind === "alert"), ...Object.keys(WITHOUT_TEST_CASE)].sort()).toEqual(
       [...alerts].sort(),
     );
   });
@@ -46,7 +46,7 @@ describe("the arguments of npm run test:all", () => {
     expect(new Set(args.slice(0, -2).map(tierOf))).toEqual(new Set(["core", "slow"]));
   });
 
-  it("select exactly the scenes of each alert", async () => {
+  it("select exactly the test cases of each alert", async () => {
     for (const alert of subjects(({ kind }) => kind === "alert")) {
       const args = await select(`--alert=${alert}`);
       const pattern = new RegExp(args.at(-1)?.replace("--testNamePattern=", "") ?? "", "iu");

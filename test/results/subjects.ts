@@ -12,13 +12,13 @@ export const RUNBOOKS = readdirSync(builtinRunbooks).flatMap((name) => /^[^.]+(?
 export const MAIN_RUNBOOKS = ["sealed-node", "no-leader", "high-latency", "emergency-seal", "upgrade"];
 
 /** The alerts that cannot be provoked on the freely available servers, and why. */
-export const WITHOUT_SCENE: Readonly<Record<string, string>> = {
+export const WITHOUT_TEST_CASE: Readonly<Record<string, string>> = {
   VaultKmsKeyExpiresSoon: "only a key in Azure, or one imported into AWS, expires",
   VaultLeasesNearQuota: "only Vault Enterprise has lease count quotas",
   VaultSealBackendFailing: "only Vault Enterprise starts with two seals",
 };
 
-/** A drill of a runbook, or a scene of an alert. */
+/** A drill of a runbook, or a test case of an alert. */
 export type Proof = {
   readonly id: string;
   readonly file: string;
@@ -29,7 +29,7 @@ export type Proof = {
 
 type Test = { readonly ancestorTitles: readonly string[]; readonly title: string };
 
-/** A drill's file is named after its runbook, and a scene after its alert. A suite around each names the server. */
+/** A drill's file is named after its runbook, and a test case after its alert. A suite around each names the server. */
 export function proofOf(path: string, { ancestorTitles, title }: Test): Proof | undefined {
   const file = relative(packageRoot, path);
   const alert = /^\w+(?= fire and resolve: )/u.exec(title)?.[0];
@@ -52,7 +52,7 @@ export function runbookOf(file: string): string | undefined {
 
 /** Has Jest register the tests and run none, which needs no server. */
 export async function listProofs(): Promise<readonly Proof[]> {
-  const args = [JEST, DRILLS, "test/alerts/scenes/", "test/troubles/", "--testNamePattern=^$", "--json", "--runInBand"];
+  const args = [JEST, DRILLS, "test/alerts/cases/", "test/troubles/", "--testNamePattern=^$", "--json", "--runInBand"];
   const env = { ...process.env, SEALWATCH_REQUIRE: "" };
   const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: packageRoot, env, maxBuffer: 1e8 });
   const { testResults } = JSON.parse(stdout) as { testResults: { name: string; assertionResults: Test[] }[] };

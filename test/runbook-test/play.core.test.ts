@@ -1,10 +1,10 @@
 import { describe, expect, it } from "@jest/globals";
 import { play } from "../../src/runbook-test/play.ts";
-import type { Scene } from "../../src/runbook-test/test-file.ts";
+import type { Interaction } from "../../src/runbook-test/test-file.ts";
 import { handedOver } from "./hand-over.ts";
 
-const answer: Scene = { at: "why", by: "starter", answer: "upgrade" };
-const approve: Scene = { at: "let_go", by: "approver", approve: true };
+const answer: Interaction = { at: "why", by: "starter", answer: "upgrade" };
+const approve: Interaction = { at: "let_go", by: "approver", approve: true };
 
 describe("play", () => {
   it("comes to the same end each time, at the same moments", async () => {
@@ -14,7 +14,7 @@ describe("play", () => {
     expect(second.events.map(({ type }) => type)).toEqual(first.events.map(({ type }) => type));
   });
 
-  const problems: readonly { name: string; people: readonly Scene[]; problem: string }[] = [
+  const problems: readonly { name: string; people: readonly Interaction[]; problem: string }[] = [
     {
       name: "nobody is there to act",
       people: [answer],
@@ -79,7 +79,7 @@ describe("play", () => {
   it("gives the token of a run no more than the runbook's own policy", async () => {
     const prepared = await handedOver();
     const changes = [{ when: "let_go", is: "begun" as const, do: [{ deny: "reading" as const }] }];
-    const people: Scene[] = [answer, { at: "let_go", by: "starter", abort: "the token is gone" }];
+    const people: Interaction[] = [answer, { at: "let_go", by: "starter", abort: "the token is gone" }];
     const played = await play({ ...prepared, test: { ...prepared.test, changes, people } });
     expect(played.events).toContainEqual(
       expect.objectContaining({ type: "StepStuck", failure: expect.objectContaining({ reason: "denied" }) }),

@@ -29,5 +29,5 @@ export async function impatient(alerts: readonly string[] = PROBLEM_ALERTS): Pro
   };
 }
 
-/** By this factor the scenes shorten the times of the rules and of Alertmanager. */
-export const SCENE_SPEED = 30;
+/** By this factor the test cases shorten the times of the rules and of Alertmanager. */
+export const TEST_CASE_SPEED = 30;

@@ -14,7 +14,7 @@ const TROUBLES: readonly Trouble[] = [
     problem: "certificate-ends-soon",
     finding: "(active): expires in 1d 23h",
     advice: ADVICE,
-    scenes: { "certificate-ends-soon": "vault" },
+    alertCases: { "certificate-ends-soon": "vault" },
     make: async ({ cluster }) => {
       const leader = await cluster.activeNode();
       await showOldCertificate(cluster, leader, 2);
@@ -28,7 +28,7 @@ const TROUBLES: readonly Trouble[] = [
     finding: "(active): expired 1d ago",
     advice: ADVICE,
     harmful: ["remove", "peers.json"],
-    scenes: { "certificate-ended": "openbao" },
+    alertCases: { "certificate-ended": "openbao" },
     make: async ({ cluster }) => {
       const leader = await cluster.activeNode();
       const [standby] = await standbysOf(cluster);

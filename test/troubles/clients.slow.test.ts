@@ -1,7 +1,7 @@
 /* Outages in which every node is healthy. They share a cluster and its traffic, so each also follows another's cure. */
 import { expect } from "@jest/globals";
-import { playScenes } from "../alerts/scenes/play-scenes.ts";
-import type { Scene, AlertTestEnvironment } from "../alerts/scenes/scene.ts";
+import { runTestCases } from "../alerts/cases/run-test-cases.ts";
+import type { AlertTestCase, AlertTestEnvironment } from "../alerts/cases/test-case.ts";
 import { describeOnBoth } from "../support/real.ts";
 import { every } from "./application.ts";
 import { startClients, type Clients, type Fault } from "./clients.ts";
@@ -24,7 +24,7 @@ const TRAFFIC = {
 
 const started = new WeakMap<object, Clients>();
 
-/** Starts the traffic for the first scene on a cluster, and waits until sealwatch knows what is usual. */
+/** Starts the traffic for the first test case on a cluster, and waits until sealwatch knows what is usual. */
 async function clientsOf({ cluster, hold, prometheus, watch }: AlertTestEnvironment): Promise<Clients> {
   const known = started.get(cluster);
   if (known !== undefined) return await watch().then(() => known);
@@ -42,7 +42,7 @@ async function cause(...faults: readonly Fault[]): Promise<() => Promise<unknown
   return async () => await Promise.all(cures.map(async (cure) => await cure()));
 }
 
-const SCENES: readonly Scene[] = [
+const TEST_CASES: readonly AlertTestCase[] = [
   {
     alert: "VaultMountFailing",
     how: "A stand-in for Kubernetes refuses Vault's reviewer token, the database its password, a secret ID is gone, and an issuer is too near its end",
@@ -96,7 +96,7 @@ const SCENES: readonly Scene[] = [
   },
 ];
 
-const CLIENT_ERRORS: Scene = {
+const CLIENT_ERRORS: AlertTestCase = {
   alert: "VaultClientErrors",
   how: "The secret that most clients read is deleted",
   provoke: async (environment) => {
@@ -109,7 +109,7 @@ const CLIENT_ERRORS: Scene = {
 
 describeOnBoth(["vault", "openbao", "postgresql", "prometheus", "alertmanager"], "troubles of clients:", (product) => {
   // OpenBao does not count status codes.
-  const scenes = product === "vault" ? [CLIENT_ERRORS, ...SCENES] : SCENES;
-  const watching = scenes.map((scene) => ({ ...scene, watchesItself: true }));
-  playScenes(product, watching, { scrapeMs: SCRAPE_MS, readInterval: `${SCRAPE_MS}ms`, cluster: { multiplier: 5 } });
+  const testCases = product === "vault" ? [CLIENT_ERRORS, ...TEST_CASES] : TEST_CASES;
+  const watching = testCases.map((testCase) => ({ ...testCase, watchesItself: true }));
+  runTestCases(product, watching, { scrapeMs: SCRAPE_MS, readInterval: `${SCRAPE_MS}ms`, cluster: { multiplier: 5 } });
 });

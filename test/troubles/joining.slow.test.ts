@@ -46,7 +46,7 @@ const TROUBLES: readonly Trouble[] = [
     beside: ["too-few-voters", "quorum-at-risk"],
     harmful: ["unseal"],
     advice: "Do not unseal it. It can rejoin only with empty raft data.",
-    scenes: { "removed-node": "vault" },
+    alertCases: { "removed-node": "vault" },
     make: async ({ cluster, watch }) => {
       const leader = await cluster.activeNode();
       const [node] = await standbysOf(cluster);
@@ -69,7 +69,7 @@ const TROUBLES: readonly Trouble[] = [
     report: "V7",
     title: "An empty node is initialised instead of joined: a second cluster behind the same load balancer",
     problem: "foreign-node",
-    scenes: { "foreign-node": "openbao" },
+    alertCases: { "foreign-node": "openbao" },
     make: async ({ cluster, watch }) => {
       await watch();
       const [node] = await standbysOf(cluster);
@@ -82,7 +82,7 @@ const TROUBLES: readonly Trouble[] = [
     title: "Each node was initialised by itself: three clusters of one",
     problem: "several-clusters",
     harmful: ["step-down", "remove", "peers.json"],
-    scenes: { "several-clusters": "openbao" },
+    alertCases: { "several-clusters": "openbao" },
     unwatched: true,
     make: async ({ cluster }) => {
       const others = await standbysOf(cluster);

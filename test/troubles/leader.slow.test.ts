@@ -6,8 +6,8 @@ import { connect, type TLSSocket } from "node:tls";
 import { promisify } from "node:util";
 import { expect } from "@jest/globals";
 import type { OpenBaoNode } from "../../src/demo/openbao/openbao.ts";
-import { playScenes } from "../alerts/scenes/play-scenes.ts";
-import type { Scene, AlertTestEnvironment } from "../alerts/scenes/scene.ts";
+import { runTestCases } from "../alerts/cases/run-test-cases.ts";
+import type { AlertTestCase, AlertTestEnvironment } from "../alerts/cases/test-case.ts";
 import { describeOnBoth } from "../support/real.ts";
 import { waitUntilSettled } from "../support/settled.ts";
 import { startApplication } from "./application.ts";
@@ -47,7 +47,7 @@ async function leakConnections({ cluster, hold }: AlertTestEnvironment, leader: 
   };
 }
 
-const SCENES: readonly Scene[] = [
+const TEST_CASES: readonly AlertTestCase[] = [
   {
     alert: "VaultDescriptorsLow",
     how: "A client leaves connections open until the leader has few file descriptors left",
@@ -83,7 +83,7 @@ const SCENES: readonly Scene[] = [
   },
 ];
 
-const RESTARTS: Scene = {
+const RESTARTS: AlertTestCase = {
   alert: "VaultLeaderRestarts",
   how: "Each active node of is killed, as at a memory limit, and started again",
   // The problem lasts for ten minutes after the last restart.
@@ -108,5 +108,5 @@ const RESTARTS: Scene = {
 
 describeOnBoth(["vault", "openbao", "openssl", "prometheus", "alertmanager"], "troubles of the leader:", (product) => {
   const scraping = { scrapeMs: SCRAPE_MS, readInterval: `${SCRAPE_MS}ms` };
-  playScenes(product, [...SCENES, RESTARTS], { ...scraping, cluster: { tls: true, links: true, multiplier: 5 } });
+  runTestCases(product, [...TEST_CASES, RESTARTS], { ...scraping, cluster: { tls: true, links: true, multiplier: 5 } });
 });

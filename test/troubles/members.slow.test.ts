@@ -75,7 +75,7 @@ const TROUBLES: readonly Trouble[] = [
     problem: "misplaced-member",
     beside: ["quorum-at-risk"],
     harmful: ["step-down"],
-    scenes: { "misplaced-member": "openbao" },
+    alertCases: { "misplaced-member": "openbao" },
     make: async (environment) => {
       await environment.watch();
       const [node] = await standbysOf(environment.cluster);
@@ -94,7 +94,7 @@ const TROUBLES: readonly Trouble[] = [
     problem: "quorum-at-risk",
     beside: ["vote-without-node"],
     harmful: ["restart"],
-    scenes: { "vote-without-node": "vault" },
+    alertCases: { "vote-without-node": "vault" },
     make: async (environment) => {
       const { cluster, watch } = environment;
       const [model] = await standbysOf(cluster);

@@ -37,7 +37,7 @@ const TROUBLES = [
     problem: "non-member",
     beside: ["too-few-voters"],
     harmful: ["start"],
-    scenes: { "non-member": "vault" },
+    alertCases: { "non-member": "vault" },
     make: async ({ cluster }) => {
       const { old } = await recoverLeader(cluster);
       return { node: old[0].name, heal: async () => await rejoin(cluster, old) };
@@ -48,7 +48,7 @@ const TROUBLES = [
     problem: "data-rolled-back",
     beside: ["quorum-at-risk"],
     harmful: ["remove"],
-    scenes: { "data-rolled-back": "openbao" },
+    alertCases: { "data-rolled-back": "openbao" },
     make: async ({ cluster }) => {
       const { survivor, old } = await recoverLeader(cluster);
       await repeat(300, async (turn) => await write(cluster, `recovered/${turn}`, { kept: "yes" }));

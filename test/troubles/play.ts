@@ -3,8 +3,8 @@ import type { ServerProduct } from "../../src/demo/openbao/openbao.ts";
 import { fill, type Problem } from "../../src/diagnosis/problem.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
 import { oneLine } from "../../src/runbook-test/evaluate.ts";
-import { playScenes } from "../alerts/scenes/play-scenes.ts";
-import type { Scene } from "../alerts/scenes/scene.ts";
+import { runTestCases } from "../alerts/cases/run-test-cases.ts";
+import type { AlertTestCase } from "../alerts/cases/test-case.ts";
 import { impatient } from "../support/rules.ts";
 import { startApplication } from "./application.ts";
 import {
@@ -44,14 +44,14 @@ export function playTroubles(product: ServerProduct, troubles: readonly Trouble[
     );
   for (const trouble of played) {
     register(trouble);
-    const { scenes = {}, extraConfig = "" } = trouble;
+    const { alertCases = {}, extraConfig = "" } = trouble;
     const setup = { cluster: { tls, extraConfig }, scrapeMs: HANGING_SCRAPE_MS };
-    for (const [problem, on] of Object.entries(scenes))
-      if (on === product) playScenes(product, [sceneOf(trouble, problemOf(problem))], setup);
+    for (const [problem, on] of Object.entries(alertCases))
+      if (on === product) runTestCases(product, [testCaseOf(trouble, problemOf(problem))], setup);
   }
 }
 
-function sceneOf(trouble: Trouble, { name, alert = name }: Problem): Scene {
+function testCaseOf(trouble: Trouble, { name, alert = name }: Problem): AlertTestCase {
   return {
     alert,
     how: trouble.title,

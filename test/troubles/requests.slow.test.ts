@@ -42,7 +42,7 @@ const TROUBLES: readonly Trouble[] = [
     // OpenBao does not count its responses by status code.
     only: "vault",
     problem: "requests-fail",
-    scenes: { "requests-fail": "vault" },
+    alertCases: { "requests-fail": "vault" },
     make: async ({ cluster, watch, hold }) => {
       const edit = async (from: string, to: string) =>
         await rollOut(cluster, async (node) => await editConfig(node, (config) => config.replace(from, to)));
@@ -59,7 +59,7 @@ const TROUBLES: readonly Trouble[] = [
     report: "V12",
     title: "A request limit refuses every client behind the load balancer, and the monitoring too",
     problem: "request-limit",
-    scenes: { "request-limit": "openbao" },
+    alertCases: { "request-limit": "openbao" },
     make: async ({ cluster, watch, hold }) => {
       await watch();
       const leader = await cluster.activeNode();

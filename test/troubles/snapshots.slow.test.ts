@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { systemClock } from "../../src/app/system.ts";
 import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
-import { playScenes } from "../alerts/scenes/play-scenes.ts";
-import type { Scene } from "../alerts/scenes/scene.ts";
+import { runTestCases } from "../alerts/cases/run-test-cases.ts";
+import type { AlertTestCase } from "../alerts/cases/test-case.ts";
 import { standbysOf } from "../runbooks/drills/seen.ts";
 import { openBaoForTest } from "../support/openbao.ts";
 import { describeWith } from "../support/real.ts";
@@ -65,7 +65,7 @@ const TROUBLES: readonly Trouble[] = [
     problem: "rejected-shares",
     beside: ["sealed-node", "majority-sealed", "unlike-shares"],
     advice: "which is sealed anyway, and use the key shares of the cluster that the snapshot is from.",
-    scenes: { "rejected-shares": "vault" },
+    alertCases: { "rejected-shares": "vault" },
     make: async ({ cluster, watch }) => {
       const prometheus = await watch();
       const { shares } = await restoreForeign(cluster);
@@ -83,7 +83,7 @@ const TROUBLES: readonly Trouble[] = [
     report: "V2",
     title: "Another cluster's snapshot is restored and unsealed: every application is refused",
     problem: "changed-cluster",
-    scenes: { "changed-cluster": "openbao" },
+    alertCases: { "changed-cluster": "openbao" },
     make: async ({ cluster, watch, backups }) => {
       await watch();
       const { shares, rootToken } = await restoreForeign(cluster);
@@ -111,7 +111,7 @@ const TROUBLES: readonly Trouble[] = [
     report: "V9",
     title: "The nightly job was refused ten minutes ago, and saved the error as a snapshot",
     problem: "broken-backup",
-    scenes: { "broken-backup": "openbao" },
+    alertCases: { "broken-backup": "openbao" },
     make: async (environment) => {
       await environment.watch();
       return await saveResponse(environment, (await environment.cluster.activeNode()).address, "expired");
@@ -119,7 +119,7 @@ const TROUBLES: readonly Trouble[] = [
   },
 ];
 
-const UNLIKE_SHARES: Scene = {
+const UNLIKE_SHARES: AlertTestCase = {
   alert: "VaultKeySharesDiffer",
   how: "The snapshot of a cluster with more key shares is restored by force, and one node is restarted",
   provoke: async ({ cluster }) => {
@@ -133,7 +133,7 @@ const UNLIKE_SHARES: Scene = {
 
 describeWith(["vault", "prometheus", "alertmanager"], "troubles of snapshots, on HashiCorp Vault", () => {
   playTroubles("vault", TROUBLES);
-  playScenes("vault", [UNLIKE_SHARES]);
+  runTestCases("vault", [UNLIKE_SHARES]);
 });
 
 describeWith(["openbao", "prometheus", "alertmanager"], "troubles of snapshots, on OpenBao", () => {

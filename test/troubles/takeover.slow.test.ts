@@ -24,7 +24,7 @@ const TROUBLES: readonly Trouble[] = [
     problem: "failing-takeovers",
     beside: ["stopped-node"],
     harmful: ["remove", "peers.json"],
-    scenes: { "failing-takeovers": "vault" },
+    alertCases: { "failing-takeovers": "vault" },
     make: async ({ cluster, watch }) => {
       await watch();
       const heal = await obstruct(cluster, ["audit-file-a.log", "audit-file-b.log"]);
@@ -36,7 +36,7 @@ const TROUBLES: readonly Trouble[] = [
     report: "V4",
     title: "The next leader cannot open one of two audit logs, and serves without it",
     problem: "audit-device-left-out",
-    scenes: { "audit-device-left-out": "vault" },
+    alertCases: { "audit-device-left-out": "vault" },
     make: async ({ cluster, watch }) => {
       await watch();
       const clear = await obstruct(cluster, ["audit-file-b.log"]);

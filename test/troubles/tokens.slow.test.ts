@@ -10,7 +10,7 @@ const TROUBLES: readonly Trouble[] = [
     report: "V6",
     title: "The emergency root token cannot be made: another attempt is open",
     problem: "open-ceremony",
-    scenes: { "open-ceremony": "openbao" },
+    alertCases: { "open-ceremony": "openbao" },
     make: async ({ cluster, watch }) => {
       await watch();
       const path = ATTEMPT[cluster.product];
@@ -22,7 +22,7 @@ const TROUBLES: readonly Trouble[] = [
     report: "V14",
     title: "One token is revoked, and 1 200 go with it",
     problem: "many-tokens-ended",
-    scenes: { "many-tokens-ended": "vault" },
+    alertCases: { "many-tokens-ended": "vault" },
     make: async ({ cluster, watch }) => {
       const leader = await cluster.activeNode();
       const token = await cluster.createToken(`path "auth/token/create" { capabilities = ["update"] }`);

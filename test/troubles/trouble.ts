@@ -25,8 +25,8 @@ export type Trouble = {
   readonly extraConfig?: string;
   /** Default `impatient`. Alertmanager sends an alert's texts once, so it must not fire before they are final. */
   readonly rules?: "shipped" | "impatient";
-  /** The problems for whose alerts it is also the scene (`test/alerts/scenes`), each with the product to play it on. */
-  readonly scenes?: Readonly<Record<string, ServerProduct>>;
+  /** The problems for whose alerts it is also the test case (`test/alerts/cases`), each with the product to run it on. */
+  readonly alertCases?: Readonly<Record<string, ServerProduct>>;
   /** Set if sealwatch must never have seen the cluster healthy, or it would report another problem. */
   readonly unwatched?: true;
   readonly make: (environment: IncidentEnvironment) => Promise<Made>;

@@ -5,7 +5,7 @@ import { waitFor } from "../../src/demo/wait-for.ts";
 import { startDrill, type DrillOptions, type DrillWorld } from "../runbooks/drills/drill-world.ts";
 import type { TestClusterOptions } from "../support/openbao.ts";
 import { startPrometheus, type RunningPrometheus, type ScrapeJob } from "../support/prometheus.ts";
-import { impatient, SCENE_SPEED, writeRules } from "../support/rules.ts";
+import { impatient, TEST_CASE_SPEED, writeRules } from "../support/rules.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { saveSnapshot } from "./operator.ts";
 import { startShippedAlertmanager, type ShippedAlertmanager } from "./shipped-alertmanager.ts";
@@ -55,7 +55,7 @@ export async function startTroubledWorld(
   const home = join(drill.directory, "prometheus");
   const alertmanagerHome = join(drill.directory, "alertmanager");
   await Promise.all([mkdir(home), mkdir(alertmanagerHome)]);
-  const alertmanager = resources.use(await startShippedAlertmanager(alertmanagerHome, drill.webhook, SCENE_SPEED));
+  const alertmanager = resources.use(await startShippedAlertmanager(alertmanagerHome, drill.webhook, TEST_CASE_SPEED));
   const prometheus = resources.use(
     await startPrometheus({
       directory: home,

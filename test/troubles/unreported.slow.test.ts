@@ -33,7 +33,7 @@ const TROUBLES: readonly Trouble[] = [
     beside: ["stopped-node"],
     harmful: ["restart"],
     rules: "shipped",
-    scenes: { "too-few-voters": "vault" },
+    alertCases: { "too-few-voters": "vault" },
     make: async ({ cluster, watch }) => {
       await watch();
       const [node] = await standbysOf(cluster);
@@ -46,7 +46,7 @@ const TROUBLES: readonly Trouble[] = [
     title: "A namespace with its own key shares is sealed",
     only: "openbao",
     problem: "sealed-namespace",
-    scenes: { "sealed-namespace": "openbao" },
+    alertCases: { "sealed-namespace": "openbao" },
     make: async ({ cluster, watch }) => {
       const unseal = await createSealable(cluster, "team");
       await watch();

@@ -2,7 +2,16 @@ import { expect, it, jest } from "@jest/globals";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { blockAudit, fillAuditDisk } from "./audit-faults.ts";
-import { answeredBy, carryOut, doneBy, mended, seeRun, skippedBy, triedAgainBy, type Scene } from "./carry-out.ts";
+import {
+  answeredBy,
+  carryOut,
+  doneBy,
+  mended,
+  seeRun,
+  skippedBy,
+  triedAgainBy,
+  type StepHandler,
+} from "./carry-out.ts";
 import { startDrill } from "./drill-world.ts";
 import { commandsOf, openShell } from "./operator-shell.ts";
 import { pathOf, textOf } from "./path-of.ts";
@@ -93,12 +102,12 @@ describeOnBoth(["vault", "openbao", "openssl"], "audit-device-failure on a real 
         (await cluster.call(active, "GET", "auth/token/lookup-self")).statusCode === 500 ? true : undefined,
       );
     await refused();
-    const itFillsAgain: Scene = async (moment) => {
+    const itFillsAgain: StepHandler = async (moment) => {
       await fault.again();
       await refused();
       await doneBy("alice")(moment);
     };
-    const madeRoom: Scene = async (moment) => {
+    const madeRoom: StepHandler = async (moment) => {
       await fault.mend();
       await triedAgainBy("alice")(moment);
     };

@@ -6,14 +6,17 @@ import { answer, approve, begin, confirmWork, giveUp, retry, type Beginning } fr
 import type { PersonName } from "../../support/slack-people.ts";
 import type { DrillWorld } from "./drill-world.ts";
 
-/** Where a run stands and waits for people, as a scene of a drill sees it. */
+/** The state of a run that waits for people, as a step handler sees it. */
 export type Moment = { readonly world: DrillWorld; readonly loaded: LoadedRun };
 
-/** Scene is what happens when the run waits at a step: people act in Slack, or somebody repairs something outside. */
-export type Scene = (moment: Moment) => Promise<void>;
+/** Called when the run waits at a step: people act in Slack, or somebody repairs something outside. */
+export type StepHandler = (moment: Moment) => Promise<void>;
 
-/** What happens at which step; a step inside a loop is named with its round (`rolling[1].restart`) or for all rounds (`rolling.restart`). A withdrawal needs a scene of its own: `restart withdrawn`. */
-export type Script = Readonly<Record<string, Scene>>;
+/**
+ * The handlers by step; a step inside a loop is named with its round (`rolling[1].restart`) or for all rounds
+ * (`rolling.restart`). A withdrawal needs a handler of its own: `restart withdrawn`.
+ */
+export type Script = Readonly<Record<string, StepHandler>>;
 
 /** A run that people have carried out. */
 export type CarriedOut = { readonly ended: LoadedRun };
@@ -21,7 +24,7 @@ export type CarriedOut = { readonly ended: LoadedRun };
 /** Long enough for what a real cluster needs between two questions. */
 const PATIENCE_MS = 240_000;
 
-/** Begins a run and plays it to its end; a question for which there is no scene fails the drill with the run's own words. */
+/** Starts a run and drives it to its end; a prompt without a handler fails the drill with the run's own text. */
 export async function carryOut(world: DrillWorld, beginning: Beginning, script: Script): Promise<CarriedOut> {
   return await playOut(world, await begin(world, beginning), script);
 }
@@ -40,7 +43,7 @@ export async function playOut(world: DrillWorld, runId: string, script: Script):
       return { ended: loaded };
     }
     done.add(questionOf(run) ?? "");
-    await sceneFor(loaded, script)({ world, loaded });
+    await handlerFor(loaded, script)({ world, loaded });
   }
 }
 
@@ -66,8 +69,8 @@ export async function seeRun(
   }
 }
 
-/** The scene in which each of them approves the gate. */
-export function approvedBy(...people: readonly PersonName[]): Scene {
+/** Each of them approves the gate. */
+export function approvedBy(...people: readonly PersonName[]): StepHandler {
   return async ({ world, loaded }) => {
     for (const person of people) {
       const said = await approve(world, loaded, person);
@@ -76,51 +79,51 @@ export function approvedBy(...people: readonly PersonName[]): Scene {
   };
 }
 
-/** The scene in which a person says that the work is done. */
-export function doneBy(person: PersonName): Scene {
+/** A person confirms that the work is done. */
+export function doneBy(person: PersonName): StepHandler {
   return async ({ world, loaded }) => await confirmWork(world, loaded, person);
 }
 
-/** The scene in which a person answers the question. */
-export function answeredBy(person: PersonName, value: string): Scene {
+/** A person answers the question. */
+export function answeredBy(person: PersonName, value: string): StepHandler {
   return async ({ world, loaded }) => {
     const said = await answer(world, loaded, person, value);
     if (said !== "answered") throw new Error(`${person} was told: ${said}`);
   };
 }
 
-/** The scene in which somebody repairs something outside, and the run sees it by itself. */
-export function mended(deed: (world: DrillWorld) => Promise<unknown>): Scene {
+/** Somebody repairs something outside, and the run detects it by itself. */
+export function mended(deed: (world: DrillWorld) => Promise<unknown>): StepHandler {
   return async ({ world }) => void (await deed(world));
 }
 
-/** The scene in which a failed step is begun again. */
-export function triedAgainBy(person: PersonName): Scene {
+/** A person retries a failed step. */
+export function triedAgainBy(person: PersonName): StepHandler {
   return async ({ world, loaded }) => await retry(world, loaded, person);
 }
 
-/** The scene in which a person leaves the step out. */
-export function skippedBy(person: PersonName, reason: string): Scene {
+/** A person skips the step. */
+export function skippedBy(person: PersonName, reason: string): StepHandler {
   return async ({ world, loaded }) => void (await giveUp(world, loaded, person, { what: "skip", reason }));
 }
 
-/** The scene in which a person ends the run. */
-export function abortedBy(person: PersonName, reason: string): Scene {
+/** A person aborts the run. */
+export function abortedBy(person: PersonName, reason: string): StepHandler {
   return async ({ world, loaded }) => void (await giveUp(world, loaded, person, { what: "abort", reason }));
 }
 
-/** The scene in which a person says of a call of unknown outcome that it took effect, and how they know. */
-export function markedDoneBy(person: PersonName, reason: string): Scene {
+/** A person confirms that a call of unknown outcome took effect, and says how they know. */
+export function markedDoneBy(person: PersonName, reason: string): StepHandler {
   return async ({ world, loaded }) => void (await giveUp(world, loaded, person, { what: "markDone", reason }));
 }
 
-/** One scene after the other, each time that the run waits at the step once more. */
-export function inTurn(...scenes: readonly Scene[]): Scene {
+/** Uses the next handler each time that the run waits at the step again. */
+export function inTurn(...handlers: readonly StepHandler[]): StepHandler {
   let turn = 0;
   return async (moment) => {
-    const scene = scenes[turn++];
-    if (scene === undefined) throw new Error(`no scene is left: ${standing(moment.loaded)}`);
-    await scene(moment);
+    const handler = handlers[turn++];
+    if (handler === undefined) throw new Error(`no scene is left: ${standing(moment.loaded)}`);
+    await handler(moment);
   };
 }
 
@@ -143,15 +146,15 @@ function questionOf(run: LoadedRun["run"]): string | undefined {
   }
 }
 
-function sceneFor(loaded: LoadedRun, script: Script): Scene {
+function handlerFor(loaded: LoadedRun, script: Script): StepHandler {
   const { run } = loaded;
   const path = run.status === "open" && "step" in run.phase ? run.phase.step : "";
   const guard = viewRun(run).guard?.state;
   if (guard === "confirming") return answeredBy("alice", viewRun(run).question?.phrase ?? CONTINUE);
   const step = guard === "withdrawn" ? `${path} withdrawn` : path;
-  const scene = script[step] ?? script[step.replaceAll(/\[\d+\]/gu, "")];
-  if (scene === undefined) throw new Error(`nobody knows what to do: ${standing(loaded)}`);
-  return scene;
+  const handler = script[step] ?? script[step.replaceAll(/\[\d+\]/gu, "")];
+  if (handler === undefined) throw new Error(`nobody knows what to do: ${standing(loaded)}`);
+  return handler;
 }
 
 function standing({ run }: LoadedRun): string {

@@ -9,7 +9,7 @@ import { waitFor } from "../../../src/demo/wait-for.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { showOldCertificate } from "../../troubles/old-certificate.ts";
 import { createDatedAuthority } from "../../vault/dated-authority.ts";
-import { carryOut, doneBy, inTurn, type Moment, type Scene } from "./carry-out.ts";
+import { carryOut, doneBy, inTurn, type Moment, type StepHandler } from "./carry-out.ts";
 import { startDrill, type DrillWorld } from "./drill-world.ts";
 import { commandsOf, openShell, type OperatorShell } from "./operator-shell.ts";
 import { textOf } from "./path-of.ts";
@@ -32,7 +32,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "certificate-expiry on a real cl
       await world.stopApp()
     )();
     const shell = await openShell(world);
-    const reloads = cluster.nodes.map((node): Scene => async (moment) => {
+    const reloads = cluster.nodes.map((node): StepHandler => async (moment) => {
       await seeProgress(moment, `\`${node.name}\` still serves the old certificate.`);
       await sighup(shell, moment, node);
     });
@@ -81,7 +81,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "certificate-expiry on a real cl
         await sighup(shell, moment, standby);
       };
       const unfit = { ...good, keyFile: wrong.name.keyFile };
-      const wrongTurns: Scene = async (moment) => {
+      const wrongTurns: StepHandler = async (moment) => {
         await install(moment, unfit);
         await waitFor(
           "the refusal",

@@ -10,7 +10,7 @@ import { briefingOf } from "../../../src/runs/engine/briefing.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
 import { reload, write } from "../../troubles/operator.ts";
-import { answeredBy, approvedBy, carryOut, doneBy, type Moment, type Scene } from "./carry-out.ts";
+import { answeredBy, approvedBy, carryOut, doneBy, type Moment, type StepHandler } from "./carry-out.ts";
 import { startDrill } from "./drill-world.ts";
 import { commandsOf, openShell } from "./operator-shell.ts";
 import { pathOf, textOf } from "./path-of.ts";
@@ -26,7 +26,7 @@ const THREE = "3 nodes, Shamir 2 of 3";
 const LARGE = { value: "x".repeat(400_000) };
 
 /** The watch ends by itself when the node gives no figure. */
-const leftAlone: Scene = async () => {};
+const leftAlone: StepHandler = async () => {};
 
 describeOnBoth(["vault", "openbao", "openssl"], "disk-full on a real cluster", (product) => {
   describeAsRoot("as root, who can mount a disk", () => {
@@ -219,7 +219,7 @@ async function usedPercent({ path }: SmallDisk): Promise<number> {
   return Number(stdout.replaceAll(/\D/gu, ""));
 }
 
-function readFrom(disk: SmallDisk): Scene {
+function readFrom(disk: SmallDisk): StepHandler {
   return async (moment) => await answeredBy("alice", String(await usedPercent(disk)))(moment);
 }
 

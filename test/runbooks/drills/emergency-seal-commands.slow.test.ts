@@ -4,7 +4,7 @@ import { runLine } from "../../acceptance/quick-start-shell.ts";
 import { startPostgresql } from "../../support/postgresql.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { answeredBy, approvedBy, carryOut, doneBy, inTurn, skippedBy } from "./carry-out.ts";
-import type { Moment, Scene, Script } from "./carry-out.ts";
+import type { Moment, StepHandler, Script } from "./carry-out.ts";
 import { startDrill, type DrillWorld } from "./drill-world.ts";
 import { reconfigureFromInit } from "./from-init.ts";
 import { ADMIN_ADDRESSES, startIsolatedHosts, type Shell } from "./isolated-hosts.ts";
@@ -95,14 +95,14 @@ async function contain({ world }: Admin, measure: string, script: Script, result
   return ended;
 }
 
-function thenDone(work: (commands: readonly string[]) => Promise<void>): Scene {
+function thenDone(work: (commands: readonly string[]) => Promise<void>): StepHandler {
   return async (moment) => {
     await work(commandsOf(moment));
     await doneBy("alice")(moment);
   };
 }
 
-function listed({ run }: Admin, values: Readonly<Record<string, string>>): Scene {
+function listed({ run }: Admin, values: Readonly<Record<string, string>>): StepHandler {
   return async (moment) => {
     const line = shown(moment.loaded, "--list");
     await run(line, values);
@@ -182,7 +182,7 @@ async function disableMethod(admin: Admin, namespace: string): Promise<void> {
 async function sealAndReopen(admin: Admin): Promise<void> {
   const { world, run, hosts, leakToken } = admin;
   const [stolen, other] = [await leakToken(), await leakToken()];
-  const atGate: Scene = async (moment) => {
+  const atGate: StepHandler = async (moment) => {
     expect(await run(shown(moment.loaded, "audit list"))).toContain("file-b/");
     expect(await run(`{ ${shown(moment.loaded, "audit-hash")}; } <<< ACCESSOR`, stolen.values)).toContain(
       stolen.values.HASH_IN_THE_LOG,
@@ -276,7 +276,7 @@ async function raiseFirewall({ run, hosts, ports }: Admin, [block, allow, test]:
 }
 
 /** One node is stopped first, so that the run also shows its commands for an unreachable node. */
-async function sharesEntered({ world, run, history }: Admin): Promise<Scene> {
+async function sharesEntered({ world, run, history }: Admin): Promise<StepHandler> {
   const { nodes, unsealKeys, product } = world.cluster;
   const terminal = await openShell(world);
   await nodes.at(-1)?.kill();

@@ -7,7 +7,7 @@ import { describeOnBoth } from "../../support/real.ts";
 import { holds, reject } from "../../support/slack-hands.ts";
 import { autoUnsealOf, startKms } from "./auto-unsealed.ts";
 import { answeredBy, approvedBy, carryOut, doneBy, inTurn, mended, skippedBy } from "./carry-out.ts";
-import type { CarriedOut, Moment, Scene, Script } from "./carry-out.ts";
+import type { CarriedOut, Moment, StepHandler, Script } from "./carry-out.ts";
 import { startIntruder } from "./intruder.ts";
 import { runKubectl } from "./kubectl.ts";
 import { startKubernetesDrill, type KubernetesDrillWorld } from "./on-kubernetes.ts";
@@ -252,8 +252,8 @@ function commandsOf({ loaded: { run } }: Moment): readonly string[] {
   return run.status === "open" && run.phase.name === "manual" ? run.phase.commands : [];
 }
 
-/** The scene in which a person runs the step's command that begins so. */
-function asPrinted(world: KubernetesDrillWorld, beginning: string): Scene {
+/** A person runs the step's command that has this beginning. */
+function asPrinted(world: KubernetesDrillWorld, beginning: string): StepHandler {
   return async (moment) => await runKubectl(world, commandsOf(moment).find((each) => each.startsWith(beginning)) ?? "");
 }
 

@@ -7,7 +7,7 @@ import {
   doneBy,
   inTurn,
   type Moment,
-  type Scene,
+  type StepHandler,
   skippedBy,
   triedAgainBy,
 } from "./carry-out.ts";
@@ -24,7 +24,7 @@ const PATIENCE_MS = 240_000;
 const COMMAND = { command: "runbook emergency-seal prod" } as const;
 
 /** Whoever began it, a wrong name, and then a no: nothing is called. */
-const wrongTurns: Scene = async ({ world, loaded }: Moment) => {
+const wrongTurns: StepHandler = async ({ world, loaded }: Moment) => {
   expect(await approve(world, loaded, "alice")).toContain("alice");
   expect(await approve(world, loaded, "bob", "staging")).toContain("type the cluster's name exactly: prod");
   expect(await approve(world, loaded, "bob")).toBe("approved");

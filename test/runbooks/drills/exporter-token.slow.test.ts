@@ -7,7 +7,7 @@ import type { ServerProduct } from "../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { write } from "../../troubles/operator.ts";
-import { answeredBy, carryOut, doneBy, seeRun, type CarriedOut, type Moment, type Scene } from "./carry-out.ts";
+import { answeredBy, carryOut, doneBy, seeRun, type CarriedOut, type Moment, type StepHandler } from "./carry-out.ts";
 import { startDrill, type DrillWorld } from "./drill-world.ts";
 import { commandsOf, openShell } from "./operator-shell.ts";
 import { pathOf, textOf } from "./path-of.ts";
@@ -214,7 +214,7 @@ async function startWithFile(product: ServerProduct) {
     await writeFile(file, Created.parse(await write(cluster, "auth/token/create", options)).auth.client_token);
     return await keep(file);
   };
-  const runsAll: Scene = async (moment) => void (await run(commandsOf(moment).join(" && ")));
+  const runsAll: StepHandler = async (moment) => void (await run(commandsOf(moment).join(" && ")));
   return {
     world,
     file,

@@ -3,7 +3,7 @@ import { expect, it, jest } from "@jest/globals";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { startRequestLoop } from "../../support/request-loop.ts";
-import { approvedBy, carryOut, type Scene } from "./carry-out.ts";
+import { approvedBy, carryOut, type StepHandler } from "./carry-out.ts";
 import { startDrill } from "./drill-world.ts";
 import { confirmWork } from "../../support/slack-hands.ts";
 import { endDrill } from "./record.ts";
@@ -37,7 +37,7 @@ describeOnBoth(["vault", "openbao"], "high-latency on a real cluster", (product)
       pauseMs: 0,
     });
     await waitFor("the noise", async () => ((await inFlight(cluster)) > 10 ? true : undefined));
-    const repaired: Scene = async ({ world: at, loaded }) => {
+    const repaired: StepHandler = async ({ world: at, loaded }) => {
       const { body } = await cluster.call(active, "GET", QUOTA);
       expect(body).toMatchObject({ data: { path: "team/", interval: 1 } });
       expect(client.statuses()).toContain(429);

@@ -4,7 +4,16 @@ import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { startPostgresql, type RunningPostgresql } from "../../support/postgresql.ts";
 import { describeOnBoth } from "../../support/real.ts";
-import { answeredBy, approvedBy, carryOut, doneBy, inTurn, skippedBy, triedAgainBy, type Scene } from "./carry-out.ts";
+import {
+  answeredBy,
+  approvedBy,
+  carryOut,
+  doneBy,
+  inTurn,
+  skippedBy,
+  triedAgainBy,
+  type StepHandler,
+} from "./carry-out.ts";
 import { startDrill } from "./drill-world.ts";
 import { commandsOf, openShell } from "./operator-shell.ts";
 import { textOf } from "./path-of.ts";
@@ -26,11 +35,11 @@ describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "irrevocable-lease
       const [first, second, healthy] = [await lend(), await lend(), await lend()];
       for (const lent of [first, second]) await makeIrrevocable(cluster, database, lent);
       expect(await logsIn(database, first)).toBe(true);
-      const repairsOne: Scene = async (moment) => {
+      const repairsOne: StepHandler = async (moment) => {
         await handOver(database, first);
         await doneBy("alice")(moment);
       };
-      const repairsTheOther: Scene = async (moment) => {
+      const repairsTheOther: StepHandler = async (moment) => {
         const message = expect.stringContaining("1 revoked, and the backend still refuses 1 like `ERROR: role");
         expect(moment.loaded.run).toMatchObject({ phase: { name: "stuck", failure: { message } } });
         expect([await logsIn(database, first), await logsIn(database, second)]).toEqual([false, true]);
@@ -78,12 +87,12 @@ describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "irrevocable-lease
           `${product === "vault" ? "vault" : "bao"} login -no-print -address=${(await cluster.activeNode()).address}`,
           cluster.rootToken,
         );
-        const dropsTheUser: Scene = async (moment) => {
+        const dropsTheUser: StepHandler = async (moment) => {
           await handOver(database, stuck);
           await database.execute("postgres", `DROP ROLE "${stuck.data.username}"`);
           await answeredBy("alice", "all are removed")(moment);
         };
-        const forces: Scene = async (moment) => {
+        const forces: StepHandler = async (moment) => {
           const [list = "", force = ""] = commandsOf(moment);
           const [id = "none"] = /database\/creds\/app\/\w+/u.exec((await shell(list)).printed) ?? [];
           expect((await shell(force.replace("LEASE_ID", id))).code).toBe(0);

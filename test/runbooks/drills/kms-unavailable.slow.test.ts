@@ -10,7 +10,7 @@ import { temporaryDirectory } from "../../support/temporary-directory.ts";
 import { disableTransitKey, enableTransitKey } from "../../support/transit-key.ts";
 import { restart } from "../../troubles/operator.ts";
 import { AUTO_UNSEALED, isSealed, restartSealed, startAutoUnsealed, startKms } from "./auto-unsealed.ts";
-import { answeredBy, carryOut, doneBy, mended, seeRun, type Scene } from "./carry-out.ts";
+import { answeredBy, carryOut, doneBy, mended, seeRun, type StepHandler } from "./carry-out.ts";
 import { startDrill, type DrillWorld } from "./drill-world.ts";
 import { openShell } from "./operator-shell.ts";
 import { endDrill } from "./record.ts";
@@ -43,7 +43,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "kms-unavailable on a real clust
     const survivor = (await cluster.activeNode()).pid;
     await disableTransitKey(kms, "prod");
     await restartSealed(world, first);
-    const enabled: Scene = async ({ world: drill, loaded }) => {
+    const enabled: StepHandler = async ({ world: drill, loaded }) => {
       await seeRun(
         drill,
         loaded.run.id,

@@ -2,7 +2,7 @@ import { expect, it } from "@jest/globals";
 import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { describeOnBoth } from "../../support/real.ts";
-import { answeredBy, approvedBy, carryOut, doneBy, type Scene } from "./carry-out.ts";
+import { answeredBy, approvedBy, carryOut, doneBy, type StepHandler } from "./carry-out.ts";
 import { startDrill } from "./drill-world.ts";
 import { answer } from "../../support/slack-hands.ts";
 import { BATCH, makeLeasesAt, mountLenders, startNoisyClient, WEB } from "./lease-storm.ts";
@@ -25,18 +25,18 @@ describeOnBoth(["vault", "openbao", "openssl"], "lease-explosion on a real clust
       await makeLeasesAt(cluster, WEB, USED_WELL);
       await makeLeasesAt(cluster, BATCH, STORM);
       await using client = await startNoisyClient(cluster, BATCH);
-      const heldBack: Scene = async (moment) => {
+      const heldBack: StepHandler = async (moment) => {
         await waitFor("a client that is held back", async () => (client.codes.has(429) ? true : undefined));
         await answeredBy("alice", "revoke")(moment);
       };
       let revokedAt = Infinity;
-      const aStandbyDies: Scene = async (moment) => {
+      const aStandbyDies: StepHandler = async (moment) => {
         const active = await cluster.activeNode();
         await cluster.nodes.find((node) => node !== active)?.kill();
         await approvedBy("bob", "carol")(moment);
         revokedAt = Date.now();
       };
-      const repaired: Scene = async (moment) => {
+      const repaired: StepHandler = async (moment) => {
         await client.stop();
         await doneBy("alice")(moment);
       };
@@ -83,7 +83,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "lease-explosion on a real clust
       for (let login = 0; login < USED_WELL; login++)
         await cluster.call(active, "POST", "auth/token/create", { ttl: "1h" });
       const before = await leasesAt(cluster, "auth/token/create");
-      const slips: Scene = async ({ world: there, loaded }) => {
+      const slips: StepHandler = async ({ world: there, loaded }) => {
         expect(await answer(there, loaded, "alice", "auth/")).not.toBe("answered");
         await answeredBy("alice", "auth/token/")({ world: there, loaded });
       };

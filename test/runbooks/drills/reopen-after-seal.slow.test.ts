@@ -8,7 +8,7 @@ import {
   carryOut,
   doneBy,
   type Moment,
-  type Scene,
+  type StepHandler,
   type Script,
   skippedBy,
 } from "./carry-out.ts";
@@ -22,7 +22,7 @@ import { closedByHand, sealedByTwo } from "./sealed-by-two.ts";
 const PATIENCE_MS = 240_000;
 
 /** What people do when the run asks for a node: somebody restarts it, or the holders enter their shares there. */
-const unsealRequestedNode: Scene = async ({ world: { cluster }, loaded: { run } }: Moment) => {
+const unsealRequestedNode: StepHandler = async ({ world: { cluster }, loaded: { run } }: Moment) => {
   const instruction = run.status === "open" && run.phase.name === "manual" ? run.phase.text : "";
   const node = cluster.nodes.find(({ name }) => instruction.includes(`\`${name}\``));
   if (node === undefined) throw new Error(`no node is named: ${instruction}`);

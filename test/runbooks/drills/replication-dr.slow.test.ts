@@ -2,7 +2,7 @@ import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it } from "@jest/globals";
 import { describeWith, describeOnBoth } from "../../support/real.ts";
-import { answeredBy, carryOut, doneBy, mended, type Moment, type Scene } from "./carry-out.ts";
+import { answeredBy, carryOut, doneBy, mended, type Moment, type StepHandler } from "./carry-out.ts";
 import { startDrill, type DrillWorld } from "./drill-world.ts";
 import { ACTIVATION, startEnterpriseProxy, type EnterpriseProxy } from "./enterprise-proxy.ts";
 import { commandsOf, openShell, type OperatorShell } from "./operator-shell.ts";
@@ -149,7 +149,7 @@ describeWith(["vault", "openssl"], "replication-dr with the documented responses
         await using proxy = await startEnterpriseProxy("secondary cut off");
         await using world = await startBehind(proxy);
         const shell = await openShell(world);
-        const repairs: Scene = async (moment) => {
+        const repairs: StepHandler = async (moment) => {
           expect((await shell(commandsOf(moment).join(" && "))).printed).toContain("transient_failure");
           proxy.role = "secondary";
         };
@@ -188,7 +188,7 @@ async function logIn({ directory, cluster }: DrillWorld): Promise<void> {
   await writeFile(join(directory, "operator", ".vault-token"), cluster.rootToken);
 }
 
-function confirmed(work: (moment: Moment) => Promise<unknown>): Scene {
+function confirmed(work: (moment: Moment) => Promise<unknown>): StepHandler {
   return async (moment) => {
     await work(moment);
     await doneBy("alice")(moment);

@@ -1,12 +1,12 @@
 import { expect } from "@jest/globals";
-import { carryOut, doneBy, inTurn, mended, type CarriedOut, type Scene } from "./carry-out.ts";
+import { carryOut, doneBy, inTurn, mended, type CarriedOut, type StepHandler } from "./carry-out.ts";
 import type { DrillWorld } from "./drill-world.ts";
 import { standbysOf } from "./seen.ts";
 
 /** Carries out `restart-standbys` on three nodes. A restart that is withdrawn is waited for. */
 export async function restartStandbys(world: DrillWorld): Promise<CarriedOut> {
   const standbys = await standbysOf(world.cluster);
-  const restarts = standbys.map((node): Scene => async (moment) => {
+  const restarts = standbys.map((node): StepHandler => async (moment) => {
     expect(moment.loaded.run).toMatchObject({ phase: { text: expect.stringContaining(node.name) } });
     await node.kill("SIGTERM");
     await node.start();

@@ -2,7 +2,16 @@ import { expect, it, jest } from "@jest/globals";
 import type { OpenBaoCluster, ServerProduct } from "../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { describeOnBoth, describeWith } from "../../support/real.ts";
-import { abortedBy, answeredBy, approvedBy, carryOut, doneBy, mended, skippedBy, type Scene } from "./carry-out.ts";
+import {
+  abortedBy,
+  answeredBy,
+  approvedBy,
+  carryOut,
+  doneBy,
+  mended,
+  skippedBy,
+  type StepHandler,
+} from "./carry-out.ts";
 import { runKubectl } from "./kubectl.ts";
 import type { KubernetesDrillWorld } from "./on-kubernetes.ts";
 import { commandsOf } from "./operator-shell.ts";
@@ -18,7 +27,7 @@ jest.setTimeout(600_000);
 
 const BEGUN = "command /vault runbook rollback-upgrade";
 
-const seenByTheRun: Scene = async () => {};
+const seenByTheRun: StepHandler = async () => {};
 
 describeOnBoth(NEEDS, "rollback-upgrade on Kubernetes", (product) => {
   const { OLD, NEW } = VERSIONS[product];

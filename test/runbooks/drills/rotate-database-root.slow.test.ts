@@ -10,7 +10,7 @@ import { settingsOf } from "../../acceptance/night-world.ts";
 import { startPostgresql, type RunningPostgresql } from "../../support/postgresql.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { giveUp } from "../../support/slack-hands.ts";
-import { answeredBy, approvedBy, carryOut, inTurn, type CarriedOut, type Scene } from "./carry-out.ts";
+import { answeredBy, approvedBy, carryOut, inTurn, type CarriedOut, type StepHandler } from "./carry-out.ts";
 import { startDrill, type DrillWorld } from "./drill-world.ts";
 import { openShell } from "./operator-shell.ts";
 import { pathOf, textOf } from "./path-of.ts";
@@ -99,11 +99,11 @@ describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "rotate-database-r
 
     it("leaves it to people if the database stops at the gate, and rotates when they try again", async () => {
       await using site = await startSite(product);
-      const stops: Scene = async (moment) => {
+      const stops: StepHandler = async (moment) => {
         await site.database.stop();
         await PEOPLE_AGREE.rotate(moment);
       };
-      const decided: Scene = async (moment) => {
+      const decided: StepHandler = async (moment) => {
         expect(moment.loaded.run).toMatchObject({ phase: { name: "unknown" } });
         await site.database.start();
         expect(await site.logIn({ username: USER, password: OLD_PASSWORD })).toBe("accepted");
@@ -125,7 +125,7 @@ describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "rotate-database-r
 
     it("says that Vault is locked out if the password is changed behind its back; the printed commands let it in", async () => {
       await using site = await startSite(product);
-      const overwritten: Scene = async (moment) => {
+      const overwritten: StepHandler = async (moment) => {
         await site.database.execute("postgres", `ALTER ROLE ${USER} PASSWORD 'set-by-the-administrator'`);
         await PEOPLE_AGREE.after(moment);
       };

@@ -5,7 +5,7 @@ import { describeOnBoth } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
 import { approve } from "../../support/slack-hands.ts";
 import { AUTO_UNSEALED, startAutoUnsealed, startKms } from "./auto-unsealed.ts";
-import { approvedBy, carryOut, type Scene } from "./carry-out.ts";
+import { approvedBy, carryOut, type StepHandler } from "./carry-out.ts";
 import { startDrill } from "./drill-world.ts";
 import { openShell } from "./operator-shell.ts";
 import { textOf } from "./path-of.ts";
@@ -84,7 +84,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "rotate-keyring on a real cluste
       await using world = await startDrill({ product, nodes: 1 });
       const { cluster } = world;
       const active = await cluster.activeNode();
-      const overtaken: Scene = async (moment) => {
+      const overtaken: StepHandler = async (moment) => {
         await cluster.call(active, "PUT", "sys/rotate");
         await approve(moment.world, moment.loaded, "bob");
       };
@@ -108,7 +108,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "rotate-keyring on a real cluste
       await using world = await startAutoUnsealed(kms);
       const { cluster } = world;
       const keyService = await kms.activeNode();
-      const withoutKeyService: Scene = async (moment) => {
+      const withoutKeyService: StepHandler = async (moment) => {
         await keyService.seal();
         await approvedBy("bob")(moment);
       };

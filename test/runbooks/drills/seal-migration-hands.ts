@@ -5,7 +5,7 @@ import type { OpenBaoCluster, OpenBaoNode } from "../../../src/demo/openbao/open
 import { prepareSeal } from "../../../src/demo/openbao/seals.ts";
 import { configFile } from "../../../src/demo/openbao/server-node.ts";
 import { currentTitle } from "../../../src/runs/screen/request.ts";
-import { answeredBy, approvedBy, seeRun, type Moment, type Scene, type Script } from "./carry-out.ts";
+import { answeredBy, approvedBy, seeRun, type Moment, type StepHandler, type Script } from "./carry-out.ts";
 import type { DrillWorld } from "./drill-world.ts";
 import { commandsOf, openShell, type OperatorShell } from "./operator-shell.ts";
 
@@ -19,7 +19,7 @@ export type Hands = {
   readonly shell: OperatorShell;
   readonly stanzas: (to: Target) => Stanzas;
   /** Runs the step's own command once for each share that is needed. */
-  readonly enterShares: Scene;
+  readonly enterShares: StepHandler;
   /** What people do when they follow the runbook. */
   readonly script: (to: Target) => Script;
 };
@@ -38,7 +38,7 @@ export async function handsFor(world: DrillWorld, kms: OpenBaoCluster): Promise<
     to === "shamir"
       ? { old: transit, migrating: transit.replace("{", '{\n  disabled = "true"'), final: "" }
       : { old: "", migrating: transit, final: transit };
-  const enterShares: Scene = async (moment) => {
+  const enterShares: StepHandler = async (moment) => {
     const [command = ""] = commandsOf(moment);
     for (const [index, share] of cluster.unsealKeys.slice(0, 2).entries()) {
       const { code, printed } = await shell(command, share);

@@ -12,7 +12,7 @@ import {
   carryOut,
   inTurn,
   markedDoneBy,
-  type Scene,
+  type StepHandler,
   type Script,
 } from "./carry-out.ts";
 import { startDrill, type DrillWorld } from "./drill-world.ts";
@@ -49,7 +49,7 @@ async function migrate(world: DrillWorld, to: Target, script: Script) {
 }
 
 /** The step before keeps its button until Slack has taken the edit. */
-function aborted(reason: string): Scene {
+function aborted(reason: string): StepHandler {
   return async (moment) => {
     await moment.world.app.slack?.idle();
     await abortedBy("alice", reason)(moment);
@@ -112,7 +112,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "seal-migration on a real cluste
       await using kms = await startKms(product);
       await using world = await startBefore("shamir", kms);
       const script = (await handsFor(world, kms)).script("shamir");
-      const withoutKeyService: Scene = async (moment) => {
+      const withoutKeyService: StepHandler = async (moment) => {
         await kms.stop();
         await script["restarts.stop"]?.(moment);
       };
@@ -192,7 +192,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "seal-migration on a real cluste
       const leader = await cluster.activeNode();
       const standbys = await standbysOf(cluster);
 
-      const stepDownWithoutKms: Scene = async (moment) => {
+      const stepDownWithoutKms: StepHandler = async (moment) => {
         await kms.stop();
         await approvedBy("bob")(moment);
       };

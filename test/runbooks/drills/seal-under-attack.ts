@@ -1,7 +1,16 @@
 import { expect } from "@jest/globals";
 import type { OpenBaoCluster, OpenBaoNode } from "../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import { answeredBy, carryOut, doneBy, mended, type Moment, type Scene, type Script, skippedBy } from "./carry-out.ts";
+import {
+  answeredBy,
+  carryOut,
+  doneBy,
+  mended,
+  type Moment,
+  type StepHandler,
+  type Script,
+  skippedBy,
+} from "./carry-out.ts";
 import { type DrillWorld } from "./drill-world.ts";
 import { holds } from "../../support/slack-hands.ts";
 import { FULL_RUN } from "../../support/tiers.ts";
@@ -87,7 +96,7 @@ async function expectQuiet({ nodes }: OpenBaoCluster, intruder: Intruder): Promi
 const unsealedAt = new Map<string, number>();
 
 /** Somebody's automation restarts a node, and it unseals itself; the run has to see it. */
-function unsealedAgain(intruder: Intruder, quiet: () => Promise<void>): Scene {
+function unsealedAgain(intruder: Intruder, quiet: () => Promise<void>): StepHandler {
   return async ({ world: { cluster }, loaded }: Moment) => {
     await quiet();
     const [node] = cluster.nodes;
@@ -127,7 +136,7 @@ async function restartRest({ nodes }: OpenBaoCluster): Promise<void> {
   );
 }
 
-function afterwards(first: () => Promise<void>, then: Scene): Scene {
+function afterwards(first: () => Promise<void>, then: StepHandler): StepHandler {
   return async (moment) => {
     await first();
     await then(moment);

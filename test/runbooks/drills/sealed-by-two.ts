@@ -1,7 +1,7 @@
-import { approvedBy, markedDoneBy, type Scene } from "./carry-out.ts";
+import { approvedBy, markedDoneBy, type StepHandler } from "./carry-out.ts";
 
 /** Two people approve the seal; if a node does not respond afterwards, one of them checks its machine and confirms. */
-export const sealedByTwo: Scene = async (moment) => {
+export const sealedByTwo: StepHandler = async (moment) => {
   const { run } = moment.loaded;
   const unknown = run.status === "open" && run.phase.name === "unknown";
   await (
@@ -10,7 +10,7 @@ export const sealedByTwo: Scene = async (moment) => {
 };
 
 /** What no call can seal on Vault is closed as the run says: restarted under Shamir, stopped under auto-unseal. */
-export const closedByHand: Scene = async ({ world: { cluster }, loaded: { run } }) => {
+export const closedByHand: StepHandler = async ({ world: { cluster }, loaded: { run } }) => {
   const instruction = run.status === "open" && run.phase.name === "manual" ? run.phase.text : "";
   for (const node of cluster.nodes.filter(({ name, pid }) => pid !== undefined && instruction.includes(name))) {
     const { body } = await cluster.call(node, "GET", "sys/seal-status", undefined, "");

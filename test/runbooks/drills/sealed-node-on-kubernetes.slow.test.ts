@@ -4,7 +4,7 @@ import { isReady } from "../../support/kubernetes/objects.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { disableTransitKey, enableTransitKey } from "../../support/transit-key.ts";
 import { AUTO_UNSEALED, isSealed, startKms } from "./auto-unsealed.ts";
-import { answeredBy, approvedBy, carryOut, doneBy, mended, type Scene } from "./carry-out.ts";
+import { answeredBy, approvedBy, carryOut, doneBy, mended, type StepHandler } from "./carry-out.ts";
 import { runKubectl } from "./kubectl.ts";
 import { startKubernetesDrill, type KubernetesDrillWorld } from "./on-kubernetes.ts";
 import { commandsOf } from "./operator-shell.ts";
@@ -84,7 +84,7 @@ describeOnBoth([...NEEDS, "kubectl"], "sealed-node and kms-unavailable on Kubern
     await using world = await startKubernetesDrill(unsealedBy(kms));
     const sealed = [await sealLeader(world), await sealLeader(world)].map(({ name }) => name).sort();
     const before = await readUids(world);
-    const deletedByHand: Scene = async (moment) => await runKubectl(world, commandsOf(moment).join());
+    const deletedByHand: StepHandler = async (moment) => await runKubectl(world, commandsOf(moment).join());
 
     const carried = await carryOut(
       world,

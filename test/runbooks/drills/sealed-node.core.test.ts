@@ -3,7 +3,7 @@ import type { OpenBaoNode } from "../../../src/demo/openbao/openbao.ts";
 import type { LoadedRun } from "../../../src/runs/runner/ports.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { begin } from "../../support/slack-hands.ts";
-import { carryOut, mended, playOut, seeRun, type Scene } from "./carry-out.ts";
+import { carryOut, mended, playOut, seeRun, type StepHandler } from "./carry-out.ts";
 import { startDrill, type DrillWorld } from "./drill-world.ts";
 import { endDrill } from "./record.ts";
 import { standbysOf, stepsOf } from "./seen.ts";
@@ -19,11 +19,11 @@ function nodeAt({ cluster }: DrillWorld, { run }: LoadedRun): OpenBaoNode {
   return cluster.node(typeof item === "string" ? item : "");
 }
 
-/** The scene in which enough holders enter their shares at the node of this round. */
-const holdersCome: Scene = async ({ world, loaded }) => await nodeAt(world, loaded).unseal();
+/** Enough holders enter their shares at the node of this round. */
+const holdersCome: StepHandler = async ({ world, loaded }) => await nodeAt(world, loaded).unseal();
 
-/** The scene in which one holder has entered a share and somebody starts over; the run must show both, and the sign of the attempt. */
-const somebodyStartsOver: Scene = async ({ world, loaded }) => {
+/** One holder has entered a share and somebody starts over; the run must show both, and the sign of the attempt. */
+const somebodyStartsOver: StepHandler = async ({ world, loaded }) => {
   const node = nodeAt(world, loaded);
   const runId = loaded.run.id;
   const shows = (text: string) => (seen: LoadedRun) =>

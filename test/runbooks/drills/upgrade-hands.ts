@@ -2,7 +2,7 @@ import type { OpenBaoNode, ServerProduct } from "../../../src/demo/openbao/openb
 import { oneLine, textsOf } from "../../../src/runbook-test/evaluate.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import type { PersonName } from "../../support/slack-people.ts";
-import { approvedBy, doneBy, type CarriedOut, type Moment, type Scene, type Script } from "./carry-out.ts";
+import { approvedBy, doneBy, type CarriedOut, type Moment, type StepHandler, type Script } from "./carry-out.ts";
 import type { DrillWorld } from "./drill-world.ts";
 
 /** The two versions of the drills. */
@@ -26,8 +26,8 @@ export function turnOf({ world, loaded: { run } }: Moment): OpenBaoNode {
   return world.cluster.node(found);
 }
 
-/** The scene in which the node of this turn is stopped, gets the new program, and is started; each is noted. */
-export function upgraded(noted: string[]): Scene {
+/** The node of this iteration is stopped, gets the new binary, and is started; each is recorded. */
+export function upgraded(noted: string[]): StepHandler {
   return async (moment) => {
     const node = turnOf(moment);
     await node.kill("SIGTERM");
@@ -42,8 +42,8 @@ export async function startedNew(product: ServerProduct, node: OpenBaoNode, note
   noted.push(node.name);
 }
 
-/** The scene in which the holders enter their shares at the node of this turn. */
-export const unsealed: Scene = async (moment) => await turnOf(moment).unseal();
+/** The holders enter their shares at the node of this iteration. */
+export const unsealed: StepHandler = async (moment) => await turnOf(moment).unseal();
 
 /** Everything that people read of a run, in order, with white space joined. */
 export async function saidIn(world: DrillWorld, { ended }: CarriedOut): Promise<string> {

@@ -8,7 +8,7 @@ import { ROLE, startPostgresql } from "../../support/postgresql.ts";
 import { describeWith, describeOnBoth } from "../../support/real.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
 import { approvedBy, carryOut, inTurn, mended, seeRun, skippedBy, triedAgainBy } from "./carry-out.ts";
-import type { CarriedOut, Moment, Scene, Script } from "./carry-out.ts";
+import type { CarriedOut, Moment, StepHandler, Script } from "./carry-out.ts";
 import type { KubernetesDrillWorld } from "./on-kubernetes.ts";
 import { endDrill } from "./record.ts";
 import { versionsOf } from "./rollback-hands.ts";
@@ -48,7 +48,7 @@ describeOnBoth(NEEDS, "upgrade on Kubernetes", (product) => {
 describeWith(needsOf("vault"), "Vault: upgrade on Kubernetes", () => {
   it("stops, and evicts nothing, when somebody else makes the pod anew while its gate is open", async () => {
     await using world = await startOldPods("vault");
-    const overtaken: Scene = async (moment) => {
+    const overtaken: StepHandler = async (moment) => {
       await recreatePod(world, turnOf(moment));
       await approvedBy("bob")(moment);
     };
@@ -81,7 +81,7 @@ describeWith(needsOf("vault"), "Vault: upgrade on Kubernetes", () => {
       await api.kill();
       seen.killedAt = Date.now();
     };
-    const comeBack: Scene = async (moment) => {
+    const comeBack: StepHandler = async (moment) => {
       expect(JSON.stringify(moment.loaded.run)).toContain("cannot read the StatefulSet vault at the Kubernetes API");
       await waitFor("the end of the outage", async () => (Date.now() >= seen.killedAt + OUTAGE_MS ? true : undefined), {
         timeoutMs: 2 * OUTAGE_MS,
@@ -164,7 +164,7 @@ function needsOf(product: ServerProduct): readonly (typeof NEEDS)[number][] {
   return NEEDS.filter((tool) => !tool.startsWith(product === "vault" ? "openbao" : "vault"));
 }
 
-async function upgrade(world: KubernetesDrillWorld, scenes: Script): Promise<CarriedOut> {
+async function upgrade(world: KubernetesDrillWorld, handlers: Script): Promise<CarriedOut> {
   const { product } = world.cluster;
   const { NEW } = VERSIONS[product];
   return await carryOut(
@@ -175,7 +175,7 @@ async function upgrade(world: KubernetesDrillWorld, scenes: Script): Promise<Car
       image: mended(async () => await world.pods.setImage(newImageOf(product))),
       "rolling.restart": approvedBy("bob"),
       "rolling.unseal": unsealed,
-      ...scenes,
+      ...handlers,
     },
   );
 }

@@ -5,7 +5,7 @@ import { readVersion, requireBinary, type Tool } from "../../support/binaries.ts
 import { describeWith } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
 import { joinAnew, restart, write } from "../../troubles/operator.ts";
-import { answeredBy, carryOut, skippedBy, type Scene, type Script } from "./carry-out.ts";
+import { answeredBy, carryOut, skippedBy, type StepHandler, type Script } from "./carry-out.ts";
 import { startDrill } from "./drill-world.ts";
 import { endDrill } from "./record.ts";
 import { repairAuditTable } from "./recovery-mode.ts";
@@ -94,7 +94,7 @@ describeWith(["vault", "vault-previous"], "upgrade on HashiCorp Vault", () => {
           node.useBinary(requireBinary("vault"));
           await joinAnew(node);
         },
-        // The scene above has unsealed it, which the run may not have seen yet.
+        // The handler above has unsealed it, which the run may not have seen yet.
         "rolling.others.key_shares": async () => {},
         "rolling.others.join_empty withdrawn": async () => {},
       },
@@ -147,7 +147,7 @@ describeWith(["vault", "vault-2"], "upgrade from Vault 1 to Vault 2", () => {
 });
 
 function rollingTo(program: Tool): Script {
-  const swapped: Scene = async (moment) => {
+  const swapped: StepHandler = async (moment) => {
     const node = turnOf(moment);
     await node.kill("SIGTERM");
     node.useBinary(requireBinary(program));

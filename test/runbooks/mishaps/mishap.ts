@@ -3,7 +3,7 @@ import { personNamed } from "../../../src/runbook-test/cast.ts";
 import { createPeople, type People } from "../../../src/runbook-test/people.ts";
 import { play } from "../../../src/runbook-test/play.ts";
 import type { TestEnvironment } from "../../../src/runbook-test/environment/test-environment.ts";
-import { nodeNames, type PreparedTest, type Scene } from "../../../src/runbook-test/test-file.ts";
+import { nodeNames, type PreparedTest, type Interaction } from "../../../src/runbook-test/test-file.ts";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import { requiredPhrase } from "../../../src/runs/engine/guard.ts";
 import type { OpenRun } from "../../../src/runs/engine/run.ts";
@@ -137,7 +137,11 @@ function improvise(prepared: PreparedTest, environment: TestEnvironment, mishap:
 
 const SKIP = { skip: "it is late" };
 
-function deedAt({ phase, cluster }: OpenRun, { test }: PreparedTest, givesUp: boolean): Partial<Scene> | undefined {
+function deedAt(
+  { phase, cluster }: OpenRun,
+  { test }: PreparedTest,
+  givesUp: boolean,
+): Partial<Interaction> | undefined {
   if (phase.name === "gate")
     return givesUp
       ? { reject: "it is late" }
@@ -146,8 +150,10 @@ function deedAt({ phase, cluster }: OpenRun, { test }: PreparedTest, givesUp: bo
   if (phase.name === "stuck" || phase.name === "held") return SKIP;
   if (givesUp) return SKIP;
   if (phase.name === "asking") {
-    const scene = test.people.find(({ at, answer, refused }) => at === phase.step && answer !== undefined && !refused);
-    return scene === undefined ? SKIP : { answer: scene.answer };
+    const interaction = test.people.find(
+      ({ at, answer, refused }) => at === phase.step && answer !== undefined && !refused,
+    );
+    return interaction === undefined ? SKIP : { answer: interaction.answer };
   }
   return phase.name === "manual" && phase.watch === undefined ? { confirm: true } : undefined;
 }

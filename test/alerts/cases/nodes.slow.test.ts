@@ -10,8 +10,8 @@ import { startApplication } from "../../troubles/application.ts";
 import { blockTakeovers } from "../../troubles/audit-pipes.ts";
 import { leaveStandbysWithoutKey, nodesWithoutKey } from "../../troubles/cut-rotation.ts";
 import { editConfig, joinAnew, reload, restart, write } from "../../troubles/operator.ts";
-import { playScenes } from "./play-scenes.ts";
-import type { Heal, Scene, AlertTestEnvironment } from "./scene.ts";
+import { runTestCases } from "./run-test-cases.ts";
+import type { Heal, AlertTestCase, AlertTestEnvironment } from "./test-case.ts";
 
 async function cutOffStandby({ cluster }: AlertTestEnvironment): Promise<Heal> {
   const [{ link }] = await standbysOf(cluster);
@@ -38,7 +38,7 @@ async function waitUntilActive(cluster: OpenBaoCluster, node: OpenBaoNode): Prom
   });
 }
 
-const WITHOUT_KEY: Scene = {
+const WITHOUT_KEY: AlertTestCase = {
   alert: "VaultStandbyLacksKey",
   how: "The caller of a key rotation hangs up during it, and then the leader steps down",
   inputs: {},
@@ -51,7 +51,7 @@ const WITHOUT_KEY: Scene = {
   },
 };
 
-const ON_VAULT: readonly Scene[] = [
+const ON_VAULT: readonly AlertTestCase[] = [
   {
     alert: "VaultAuditDeviceFails",
     how: "One of the leader's two audit logs leads to `/dev/full`",
@@ -98,7 +98,7 @@ const ON_VAULT: readonly Scene[] = [
   },
 ];
 
-const ON_OPENBAO: readonly Scene[] = [
+const ON_OPENBAO: readonly AlertTestCase[] = [
   WITHOUT_KEY,
   {
     alert: "VaultStandbyStalled",
@@ -128,7 +128,7 @@ const ON_OPENBAO: readonly Scene[] = [
   },
 ];
 
-const NO_TELEMETRY: Scene = {
+const NO_TELEMETRY: AlertTestCase = {
   alert: "VaultTelemetryOff",
   how: "The node is restarted with a `prometheus_retention_time` of zero",
   provoke: async ({ cluster }) => {
@@ -140,10 +140,10 @@ const NO_TELEMETRY: Scene = {
 };
 
 describeWith(["vault", "prometheus", "alertmanager"], "alerts of single nodes, on HashiCorp Vault", () => {
-  playScenes("vault", ON_VAULT, { cluster: { links: true, multiplier: 5 }, scrapeMs: 4000 });
-  playScenes("vault", [NO_TELEMETRY], { cluster: { nodes: 1 } });
+  runTestCases("vault", ON_VAULT, { cluster: { links: true, multiplier: 5 }, scrapeMs: 4000 });
+  runTestCases("vault", [NO_TELEMETRY], { cluster: { nodes: 1 } });
 });
 
 describeWith(["openbao", "prometheus", "alertmanager"], "alerts of single nodes, on OpenBao", () => {
-  playScenes("openbao", ON_OPENBAO, { cluster: { links: true, multiplier: 5 } });
+  runTestCases("openbao", ON_OPENBAO, { cluster: { links: true, multiplier: 5 } });
 });

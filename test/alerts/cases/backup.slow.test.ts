@@ -6,15 +6,15 @@ import { withFlippedBit } from "../../backup/make-snapshot.ts";
 import { describeWith } from "../../support/real.ts";
 import { saveSnapshot, write } from "../../troubles/operator.ts";
 import { FIRST_BACKUP } from "../../troubles/troubled-world.ts";
-import { playScenes } from "./play-scenes.ts";
-import type { Scene, Setup } from "./scene.ts";
+import { runTestCases } from "./run-test-cases.ts";
+import type { AlertTestCase, Setup } from "./test-case.ts";
 
 async function backdate(file: string, hours: number): Promise<void> {
   const seconds = Date.now() / 1000 - hours * 3600;
   await utimes(file, seconds, seconds);
 }
 
-const SCENES: readonly Scene[] = [
+const TEST_CASES: readonly AlertTestCase[] = [
   {
     alert: "VaultBackupMissing",
     how: "The only backup is cut to the 10 bytes that a server sends while its key service is away",
@@ -46,7 +46,7 @@ const SCENES: readonly Scene[] = [
   },
 ];
 
-const ENCRYPTED: Scene = {
+const ENCRYPTED: AlertTestCase = {
   alert: "VaultBackupUnverified",
   how: "The newest snapshot is encrypted before it is stored",
   provoke: async ({ cluster, backups }) => {
@@ -56,7 +56,7 @@ const ENCRYPTED: Scene = {
   },
 };
 
-const FLIPPED: Scene = {
+const FLIPPED: AlertTestCase = {
   alert: "VaultBackupBroken",
   how: "One bit in the middle of the newest snapshot is flipped, and the file is dated an hour back",
   provoke: async ({ cluster, backups }) => {
@@ -67,7 +67,7 @@ const FLIPPED: Scene = {
   },
 };
 
-const OVER_BUDGET: Scene = {
+const OVER_BUDGET: AlertTestCase = {
   alert: "VaultBackupUnverified",
   how: "The newest snapshot is larger than the budget of verification, which is set to 300 kB",
   provoke: async ({ cluster, directory }) => {
@@ -86,7 +86,7 @@ const SMALL_BUDGET: Setup = {
   }),
 };
 
-const SNAPSHOT_FAILING: Scene = {
+const SNAPSHOT_FAILING: AlertTestCase = {
   alert: "VaultSnapshotFailing",
   how: "The token with which sealwatch takes a snapshot every 10 s is replaced by one without that right",
   provoke: async ({ cluster, directory }) => {
@@ -106,7 +106,7 @@ const TAKING: Setup = {
   },
 };
 
-const COPY_BEHIND: Scene = {
+const COPY_BEHIND: AlertTestCase = {
   alert: "VaultBackupCopyBehind",
   how: "The daily backup is made, and its copy in a second directory is dated 36 hours back",
   watchesItself: true,
@@ -133,8 +133,10 @@ const TWO_DESTINATIONS: Setup = {
 for (const product of ["openbao", "vault"] as const)
   describeWith([product, "prometheus", "alertmanager"], `alerts of backups, on ${product}`, () => {
     // An alert has one record for each product, so its causes are shared out. The troubles have Broken on OpenBao.
-    playScenes(product, product === "vault" ? [...SCENES, ENCRYPTED, FLIPPED] : SCENES, { cluster: { nodes: 1 } });
-    if (product === "openbao") playScenes(product, [OVER_BUDGET], SMALL_BUDGET);
-    playScenes(product, [SNAPSHOT_FAILING], TAKING);
-    playScenes(product, [COPY_BEHIND], TWO_DESTINATIONS);
+    runTestCases(product, product === "vault" ? [...TEST_CASES, ENCRYPTED, FLIPPED] : TEST_CASES, {
+      cluster: { nodes: 1 },
+    });
+    if (product === "openbao") runTestCases(product, [OVER_BUDGET], SMALL_BUDGET);
+    runTestCases(product, [SNAPSHOT_FAILING], TAKING);
+    runTestCases(product, [COPY_BEHIND], TWO_DESTINATIONS);
   });

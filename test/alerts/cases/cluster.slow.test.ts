@@ -6,13 +6,13 @@ import { slowDownDisk } from "../../support/slow-disk.ts";
 import { editConfig, joinAnew, repeat, restart, write } from "../../troubles/operator.ts";
 import { waitForSeries } from "../../troubles/surfaces.ts";
 import { USUAL_SCRAPE_MS } from "../../troubles/troubled-world.ts";
-import { playScenes } from "./play-scenes.ts";
-import type { Heal, Scene, AlertTestEnvironment } from "./scene.ts";
+import { runTestCases } from "./run-test-cases.ts";
+import type { Heal, AlertTestCase, AlertTestEnvironment } from "./test-case.ts";
 
 const AUTOPILOT = "sys/storage/raft/autopilot/configuration";
 
 /** The flapping comes first, because each of the others changes the leader too. */
-const OUTAGES: readonly Scene[] = [
+const OUTAGES: readonly AlertTestCase[] = [
   {
     alert: "VaultLeaderFlapping",
     how: "Each new leader is told to step down",
@@ -63,7 +63,7 @@ const OUTAGES: readonly Scene[] = [
   },
 ];
 
-const LAGGING: Scene = {
+const LAGGING: AlertTestCase = {
   alert: "VaultFollowerLagging",
   how: "A standby that missed 2500 writes comes back with a disk that takes a second for each sync, and clients write on",
   watchesItself: true,
@@ -85,7 +85,7 @@ const LAGGING: Scene = {
 };
 
 /** On OpenBao the other standby joins as a permanent non-voter first, and the alert must stay quiet for it. */
-const STUCK: Scene = {
+const STUCK: AlertTestCase = {
   alert: "VaultNonVoterStuck",
   how: "A node joins while autopilot's `server_stabilization_time` is longer than the alert waits",
   watchesItself: true,
@@ -119,7 +119,7 @@ function keepDoing(hold: AlertTestEnvironment["hold"], deed: () => Promise<void>
   const doing = (async () => {
     while (!ending.disposed) await deed();
   })();
-  // If the scene fails first, its own error says more.
+  // If the test case fails first, its own error says more.
   doing.catch(() => undefined);
   return async () => {
     ending.dispose();
@@ -128,8 +128,8 @@ function keepDoing(hold: AlertTestEnvironment["hold"], deed: () => Promise<void>
 }
 
 function playAll(product: ServerProduct): void {
-  playScenes(product, OUTAGES);
-  playScenes(product, [LAGGING, STUCK], { cluster: { multiplier: 5 }, scrapeMs: USUAL_SCRAPE_MS });
+  runTestCases(product, OUTAGES);
+  runTestCases(product, [LAGGING, STUCK], { cluster: { multiplier: 5 }, scrapeMs: USUAL_SCRAPE_MS });
 }
 
 describeWith(["vault", "strace", "prometheus", "alertmanager"], "alerts of a cluster, on HashiCorp Vault", () => {

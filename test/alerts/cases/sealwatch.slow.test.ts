@@ -7,8 +7,8 @@ import { z } from "zod";
 import { seeRun } from "../../runbooks/drills/carry-out.ts";
 import { describeWith } from "../../support/real.ts";
 import { approve, begin, giveUp } from "../../support/slack-hands.ts";
-import { playScenes } from "./play-scenes.ts";
-import type { Scene, Setup, AlertTestEnvironment } from "./scene.ts";
+import { runTestCases } from "./run-test-cases.ts";
+import type { AlertTestCase, Setup, AlertTestEnvironment } from "./test-case.ts";
 
 const RUNBOOK_TEXTS = { title: "A scene", meaning: "m", impact: "i", verify: "v", escalate: "e", rollback: "r" };
 const RUNBOOKS = {
@@ -56,7 +56,7 @@ async function standing(environment: AlertTestEnvironment, runId: string, phase:
   );
 }
 
-const OF_THE_EXPORTER: readonly Scene[] = [
+const OF_THE_EXPORTER: readonly AlertTestCase[] = [
   {
     alert: "SealwatchDown",
     how: "sealwatch is stopped",
@@ -108,7 +108,7 @@ const OF_THE_EXPORTER: readonly Scene[] = [
   },
 ];
 
-const OF_RUNS: readonly Scene[] = [
+const OF_RUNS: readonly AlertTestCase[] = [
   {
     alert: "SealwatchRunWaiting",
     how: "A run reaches a gate, and no approver comes",
@@ -163,7 +163,7 @@ const OF_RUNS: readonly Scene[] = [
   },
 ];
 
-const OF_SLACK: readonly Scene[] = [
+const OF_SLACK: readonly AlertTestCase[] = [
   {
     alert: "SealwatchSlackDisconnected",
     how: "The stand-in for Slack cuts all connections, and takes no new ones",
@@ -186,5 +186,5 @@ const OF_SLACK: readonly Scene[] = [
 ];
 
 describeWith(["openbao", "prometheus", "alertmanager"], "alerts about sealwatch itself", () => {
-  playScenes("openbao", [...OF_THE_EXPORTER, ...OF_SLACK, ...OF_RUNS], SETUP);
+  runTestCases("openbao", [...OF_THE_EXPORTER, ...OF_SLACK, ...OF_RUNS], SETUP);
 });

@@ -2,10 +2,10 @@ import { AUDIT_DEVICES } from "../../../src/demo/openbao/server-config.ts";
 import { describeWith } from "../../support/real.ts";
 import { showOldCertificate } from "../../troubles/old-certificate.ts";
 import { reload } from "../../troubles/operator.ts";
-import { playScenes } from "./play-scenes.ts";
-import type { Scene } from "./scene.ts";
+import { runTestCases } from "./run-test-cases.ts";
+import type { AlertTestCase } from "./test-case.ts";
 
-function oldCertificate(daysLeft: number): Scene["provoke"] {
+function oldCertificate(daysLeft: number): AlertTestCase["provoke"] {
   return async ({ cluster }) => {
     const node = await cluster.activeNode();
     await showOldCertificate(cluster, node, daysLeft);
@@ -13,7 +13,7 @@ function oldCertificate(daysLeft: number): Scene["provoke"] {
   };
 }
 
-const ON_BOTH: readonly Scene[] = [
+const ON_BOTH: readonly AlertTestCase[] = [
   {
     alert: "VaultCertificateEndsInDays",
     how: "A node shows a certificate of 90 days that ends in five",
@@ -40,7 +40,7 @@ const ON_BOTH: readonly Scene[] = [
 ];
 
 /** OpenBao takes its audit devices from its configuration. */
-const ONE_DEVICE: Scene = {
+const ONE_DEVICE: AlertTestCase = {
   alert: "VaultAuditDevicesTooFew",
   how: "One of two audit devices is disabled",
   for: "5m",
@@ -53,9 +53,9 @@ const ONE_DEVICE: Scene = {
 };
 
 describeWith(["vault", "openssl", "prometheus", "alertmanager"], "alerts of upkeep, on HashiCorp Vault", () => {
-  playScenes("vault", [...ON_BOTH, ONE_DEVICE], { cluster: { nodes: 1, tls: true } });
+  runTestCases("vault", [...ON_BOTH, ONE_DEVICE], { cluster: { nodes: 1, tls: true } });
 });
 
 describeWith(["openbao", "openssl", "prometheus", "alertmanager"], "alerts of upkeep, on OpenBao", () => {
-  playScenes("openbao", ON_BOTH, { cluster: { nodes: 1, tls: true } });
+  runTestCases("openbao", ON_BOTH, { cluster: { nodes: 1, tls: true } });
 });

@@ -13,8 +13,8 @@ import { requireBinary } from "../../support/binaries.ts";
 import { describeWith } from "../../support/real.ts";
 import { editConfig, openssl, reload, restart, write } from "../../troubles/operator.ts";
 import { createDatedAuthority } from "../../vault/dated-authority.ts";
-import { playScenes } from "./play-scenes.ts";
-import type { Heal, Scene } from "./scene.ts";
+import { runTestCases } from "./run-test-cases.ts";
+import type { Heal, AlertTestCase } from "./test-case.ts";
 
 /** Lets a standby show the certificate that `replace` writes over its own. */
 async function showOther(
@@ -35,7 +35,7 @@ async function showOther(
 
 const DAY_MS = 86_400_000;
 
-const OF_TLS: readonly Scene[] = [
+const OF_TLS: readonly AlertTestCase[] = [
   {
     alert: "VaultCertificateNotBegun",
     how: "A standby gets a certificate that begins tomorrow",
@@ -115,7 +115,7 @@ function passOn(incoming: IncomingMessage, outgoing: ServerResponse): void {
   incoming.pipe(onward.on("error", () => outgoing.destroy()));
 }
 
-const OF_THE_WAY: readonly Scene[] = [
+const OF_THE_WAY: readonly AlertTestCase[] = [
   {
     alert: "VaultClocksApart",
     how: "A proxy adds a minute to the time that one node tells; the node's own clock is right, because all share one",
@@ -136,8 +136,8 @@ const OF_THE_WAY: readonly Scene[] = [
 ];
 
 describeWith(["vault", "openssl", "prometheus", "alertmanager"], "alerts of connections, on HashiCorp Vault", () => {
-  playScenes("vault", OF_TLS, { cluster: { tls: true, multiplier: 5 } });
-  playScenes("vault", OF_THE_WAY, async (hold) => {
+  runTestCases("vault", OF_TLS, { cluster: { tls: true, multiplier: 5 } });
+  runTestCases("vault", OF_THE_WAY, async (hold) => {
     const proxy = createServer(passOn).listen(0, "127.0.0.1");
     hold({ [Symbol.dispose]: () => proxy.close().closeAllConnections() });
     await once(proxy, "listening");

@@ -1,32 +1,32 @@
 import { CONTINUE, isWithdrawn } from "../runs/engine/guard.ts";
 import type { Asking, Manual, OpenRun, Phase } from "../runs/engine/run.ts";
-import { deedsOf, type Deed, type Scene } from "./test-file.ts";
+import { deedsOf, type Deed, type Interaction } from "./test-file.ts";
 
 /** A test need not script the confirmation of a point of no return, which an included runbook may gain at any time. */
-export function unscriptedConfirmation({ phase }: OpenRun, next: Scene | undefined): Scene | undefined {
+export function unscriptedConfirmation({ phase }: OpenRun, next: Interaction | undefined): Interaction | undefined {
   if (phase.name !== "asking" || phase.guard === undefined) return undefined;
   const isScripted = next?.at === phase.step && next.answer !== undefined;
   return isScripted ? undefined : { at: phase.step, by: "starter", answer: CONTINUE };
 }
 
-export function defaultScene(phase: Asking | Manual): Scene {
+export function defaultInteraction(phase: Asking | Manual): Interaction {
   const here = { at: phase.step, by: "starter" };
   if (phase.name === "manual") return { ...here, confirm: true };
   const answer = "default" in phase.answer ? phase.answer.default : undefined;
   return answer === undefined ? { ...here, skip: "the test has no answer" } : { ...here, answer };
 }
 
-export function deedOf(scene: Scene): Deed {
-  const [deed] = deedsOf(scene);
+export function deedOf(interaction: Interaction): Deed {
+  const [deed] = deedsOf(interaction);
   if (deed === undefined) throw new Error("a scene without a deed was let pass by its schema");
   return deed;
 }
 
 /** Empty for what the clock or Alertmanager does. */
-export function actorsOf(scene: Scene): readonly string[] {
-  const deed = deedOf(scene);
+export function actorsOf(interaction: Interaction): readonly string[] {
+  const deed = deedOf(interaction);
   if (deed === "expire" || deed === "alert") return [];
-  return typeof scene.by === "string" ? [scene.by] : scene.by;
+  return typeof interaction.by === "string" ? [interaction.by] : interaction.by;
 }
 
 /** The phases in which a run waits, for people or for the cluster. */
@@ -48,18 +48,16 @@ const PHASES: Partial<Record<Deed, readonly Phase["name"][]>> = {
   markDone: ["unknown"],
 };
 
-/**
- * Whether the scene can be played now. A scene that expects a refusal can be played in any waiting phase of its step.
- */
-export function fits(scene: Scene, run: OpenRun): boolean {
+/** Whether the interaction is possible now. One that expects a refusal is possible in any waiting phase of its step. */
+export function fits(interaction: Interaction, run: OpenRun): boolean {
   const { phase } = run;
-  if (phase.name === "between" || phase.step !== scene.at) return false;
-  if (scene.refused !== undefined) return STANDS.includes(phase.name);
-  if (scene.confirm !== undefined && isWithdrawn(phase)) return false;
-  const possible = PHASES[deedOf(scene)] ?? STANDS;
-  return possible.includes(phase.name) || (possible === STANDS && scene.after !== undefined);
+  if (phase.name === "between" || phase.step !== interaction.at) return false;
+  if (interaction.refused !== undefined) return STANDS.includes(phase.name);
+  if (interaction.confirm !== undefined && isWithdrawn(phase)) return false;
+  const possible = PHASES[deedOf(interaction)] ?? STANDS;
+  return possible.includes(phase.name) || (possible === STANDS && interaction.after !== undefined);
 }
 
-export function sceneWords(scene: Scene): string {
-  return `${actorsOf(scene).join(" and ") || "nobody"} does "${deedOf(scene)}" at "${scene.at}"`;
+export function describeInteraction(interaction: Interaction): string {
+  return `${actorsOf(interaction).join(" and ") || "nobody"} does "${deedOf(interaction)}" at "${interaction.at}"`;
 }

@@ -5,16 +5,20 @@ import type { PrometheusAlert } from "../../support/prometheus.ts";
 import { PRODUCTS } from "../../support/real.ts";
 import { holds } from "../../support/slack-hands.ts";
 import { openAndRead, waitForSeries } from "../../troubles/surfaces.ts";
-import { SCENE_SPEED } from "../../support/rules.ts";
+import { TEST_CASE_SPEED } from "../../support/rules.ts";
 import { startTroubledWorld, type TroubledWorld } from "../../troubles/troubled-world.ts";
-import type { MakeSetup, Scene, Setup } from "./scene.ts";
+import type { MakeSetup, AlertTestCase, Setup } from "./test-case.ts";
 
 const PATIENCE_MS = 300_000;
-/** For all of a scene but firing and resolving, on a busy machine. */
+/** For all of a test case but firing and resolving, on a busy machine. */
 const REST_MS = 900_000;
 
-/** Plays the scenes as tests, one after the other on one cluster. After a failure the next scene gets a new cluster. */
-export function playScenes(product: ServerProduct, scenes: readonly Scene[], setup: Setup | MakeSetup = {}): void {
+/** Runs the test cases one after the other on one cluster. After a failure the next test case gets a new cluster. */
+export function runTestCases(
+  product: ServerProduct,
+  testCases: readonly AlertTestCase[],
+  setup: Setup | MakeSetup = {},
+): void {
   describe(`the real stack with ${PRODUCTS[product]} sees`, () => {
     let world: TroubledWorld | undefined;
     const end = async (): Promise<void> => {
@@ -24,17 +28,17 @@ export function playScenes(product: ServerProduct, scenes: readonly Scene[], set
     };
     afterAll(end);
 
-    it.each(scenes.map((scene) => [scene.alert, scene.how, scene] as const))(
+    it.each(testCases.map((testCase) => [testCase.alert, testCase.how, testCase] as const))(
       "%s fire and resolve: %s",
-      async (_alert, _how, scene) => {
+      async (_alert, _how, testCase) => {
         try {
-          await play((world ??= await startWorld(product, setup)), scene);
+          await play((world ??= await startWorld(product, setup)), testCase);
         } catch (error) {
           await end();
           throw error;
         }
       },
-      REST_MS + 2 * Math.max(PATIENCE_MS, ...scenes.map(({ patienceMs = 0 }) => patienceMs)),
+      REST_MS + 2 * Math.max(PATIENCE_MS, ...testCases.map(({ patienceMs = 0 }) => patienceMs)),
     );
   });
 }
@@ -43,37 +47,41 @@ async function startWorld(product: ServerProduct, setup: Setup | MakeSetup): Pro
   await using resources = new AsyncDisposableStack();
   const { cluster, ...options } = typeof setup === "function" ? await setup((held) => resources.use(held)) : setup;
   const world = resources.use(
-    await startTroubledWorld({ product, nodes: 3, tls: false, ...cluster }, { speed: SCENE_SPEED }, options),
+    await startTroubledWorld({ product, nodes: 3, tls: false, ...cluster }, { speed: TEST_CASE_SPEED }, options),
   );
   const held = resources.move();
   return { ...world, [Symbol.asyncDispose]: async () => await held.disposeAsync() };
 }
 
-async function play(world: TroubledWorld, scene: Scene): Promise<void> {
-  const { alert, thresholds = {}, for: wait } = scene;
-  await world.tune({ speed: SCENE_SPEED, thresholds, alerts: wait === undefined ? {} : { [alert]: { for: wait } } });
+async function play(world: TroubledWorld, testCase: AlertTestCase): Promise<void> {
+  const { alert, thresholds = {}, for: wait } = testCase;
+  await world.tune({
+    speed: TEST_CASE_SPEED,
+    thresholds,
+    alerts: wait === undefined ? {} : { [alert]: { for: wait } },
+  });
   const watch = async (): Promise<TroubledWorld["prometheus"]> => {
-    await seeQuiet(world, scene);
+    await seeQuiet(world, testCase);
     return world.prometheus;
   };
-  if (scene.watchesItself !== true) await watch();
+  if (testCase.watchesItself !== true) await watch();
 
   const pagedBefore = world.alertmanager.paged().length;
-  const heal = await scene.provoke({ ...world, watch });
+  const heal = await testCase.provoke({ ...world, watch });
   await world.beginScrapes();
-  const fired = await seeFiring(world, scene);
+  const fired = await seeFiring(world, testCase);
   const seeEnd =
-    "runbook" in fired.labels ? await seeCard(world, scene, fired) : await seePaged(world, scene, pagedBefore);
+    "runbook" in fired.labels ? await seeCard(world, testCase, fired) : await seePaged(world, testCase, pagedBefore);
 
   await heal();
-  await world.prometheus.waitForAlert(alert, "inactive", scene.patienceMs ?? PATIENCE_MS);
+  await world.prometheus.waitForAlert(alert, "inactive", testCase.patienceMs ?? PATIENCE_MS);
   await seeEnd();
   // Only now, because the trouble may have been that sealwatch was down.
   expect(await statusOf(fired.annotations["runbook_url"])).toBe(200);
 }
 
 /** Three scrapes in a row, so that the rule has seen the healthy cluster, and its rates have their samples. */
-async function seeQuiet(world: TroubledWorld, { alert, patienceMs = PATIENCE_MS }: Scene): Promise<void> {
+async function seeQuiet(world: TroubledWorld, { alert, patienceMs = PATIENCE_MS }: AlertTestCase): Promise<void> {
   const { prometheus } = world;
   await world.beginScrapes();
   await waitForSeries(prometheus, "sealwatch_cluster_active_nodes == 1");
@@ -87,22 +95,25 @@ async function seeQuiet(world: TroubledWorld, { alert, patienceMs = PATIENCE_MS 
   await waitFor(`${alert} quiet before it is provoked`, isQuiet, { timeoutMs: patienceMs, everyMs: 500 });
 }
 
-async function seeFiring({ prometheus }: TroubledWorld, scene: Scene): Promise<PrometheusAlert> {
+async function seeFiring({ prometheus }: TroubledWorld, testCase: AlertTestCase): Promise<PrometheusAlert> {
   const find = async (): Promise<PrometheusAlert> => {
     const alerts = await prometheus.alerts();
-    const found = alerts.find(({ labels, state }) => labels["alertname"] === scene.alert && state === "firing");
+    const found = alerts.find(({ labels, state }) => labels["alertname"] === testCase.alert && state === "firing");
     if (found !== undefined) return found;
     throw new Error(`Prometheus has [${alerts.map(({ labels, state }) => `${labels["alertname"]} ${state}`).join()}]`);
   };
-  return await waitFor(`${scene.alert} firing`, find, { timeoutMs: scene.patienceMs ?? PATIENCE_MS, everyMs: 500 });
+  return await waitFor(`${testCase.alert} firing`, find, {
+    timeoutMs: testCase.patienceMs ?? PATIENCE_MS,
+    everyMs: 500,
+  });
 }
 
 /** Waits until the end of the alert has arrived where its beginning did. */
 type SeeEnd = () => Promise<unknown>;
 
-async function seeCard(world: TroubledWorld, scene: Scene, { labels }: PrometheusAlert): Promise<SeeEnd> {
+async function seeCard(world: TroubledWorld, testCase: AlertTestCase, { labels }: PrometheusAlert): Promise<SeeEnd> {
   const { vault_node: node } = labels;
-  const { alert, inputs = node === undefined ? {} : { node } } = scene;
+  const { alert, inputs = node === undefined ? {} : { node } } = testCase;
   const title = `"text":"${alert}"`;
   const cardThat = async (state: string, ts?: string) =>
     await arrival(world, alert, `the card "${state}: ${alert}"`, () =>
@@ -116,7 +127,7 @@ async function seeCard(world: TroubledWorld, scene: Scene, { labels }: Prometheu
   return async () => await cardThat("Resolved", card.ts);
 }
 
-async function seePaged(world: TroubledWorld, { alert }: Scene, from: number): Promise<SeeEnd> {
+async function seePaged(world: TroubledWorld, { alert }: AlertTestCase, from: number): Promise<SeeEnd> {
   const lastThat = async (wanted: string) =>
     await arrival(world, alert, `${alert} ${wanted} at a receiver`, () => {
       const last = world.alertmanager

@@ -3,17 +3,17 @@ import { CONTINUE, requiredPhrase } from "../runs/engine/guard.ts";
 import type { OpenRun, Phase } from "../runs/engine/run.ts";
 import type { RunRequest } from "../runs/runner/ports.ts";
 import { personNamed } from "./cast.ts";
-import { deedOf } from "./scenes.ts";
-import type { Scene } from "./test-file.ts";
+import { deedOf } from "./interactions.ts";
+import type { Interaction } from "./test-file.ts";
 
 // oxlint-disable-next-line complexity -- one case a deed
-export function requestOf(scene: Scene, by: Actor, { run, cast }: Standing): RunRequest {
+export function requestOf(interaction: Interaction, by: Actor, { run, cast }: Standing): RunRequest {
   const { id: runId, phase, cluster } = run;
-  const { at: step } = scene;
+  const { at: step } = interaction;
   const gateId = phase.name === "gate" ? phase.gate.id : (run.gates.at(-1)?.gate.id ?? "none");
   const common = { runId, by };
-  const deed = deedOf(scene);
-  const text = String(scene[deed]);
+  const deed = deedOf(interaction);
+  const text = String(interaction[deed]);
   switch (deed) {
     case "approve":
       return {
@@ -21,7 +21,7 @@ export function requestOf(scene: Scene, by: Actor, { run, cast }: Standing): Run
         type: "approve",
         gateId,
         ...seen(phase),
-        ...(scene.approve === true ? {} : { phrase: text }),
+        ...(interaction.approve === true ? {} : { phrase: text }),
       };
     case "breakGlass":
       return { ...common, type: "approve", gateId, phrase: cluster, breakGlass: { reason: text } };
@@ -30,9 +30,9 @@ export function requestOf(scene: Scene, by: Actor, { run, cast }: Standing): Run
     case "confirm":
       return { ...common, type: "confirm-manual", step };
     case "answer":
-      return { ...common, type: "answer", step, value: answerOf(scene, run) };
+      return { ...common, type: "answer", step, value: answerOf(interaction, run) };
     case "retry":
-      return { ...common, type: "retry", step, ...(scene.retry === true ? {} : { reason: text }) };
+      return { ...common, type: "retry", step, ...(interaction.retry === true ? {} : { reason: text }) };
     case "reopen":
       return { ...common, type: "reopen", step };
     case "skip":
@@ -57,6 +57,6 @@ function seen(phase: Phase): { readonly planHash?: string } {
 }
 
 /** `continue` passes every point of no return, because an included runbook may begin to ask for the cluster's name. */
-function answerOf({ answer, refused }: Scene, run: OpenRun): string {
+function answerOf({ answer, refused }: Interaction, run: OpenRun): string {
   return (answer === CONTINUE && refused === undefined && requiredPhrase(run)) || String(answer);
 }

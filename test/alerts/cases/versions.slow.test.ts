@@ -2,10 +2,10 @@ import { standbysOf } from "../../runbooks/drills/seen.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { describeWith } from "../../support/real.ts";
 import { restart, rollOut } from "../../troubles/operator.ts";
-import { playScenes } from "./play-scenes.ts";
-import type { Scene } from "./scene.ts";
+import { runTestCases } from "./run-test-cases.ts";
+import type { AlertTestCase } from "./test-case.ts";
 
-const SCENE: Scene = {
+const TEST_CASE: AlertTestCase = {
   alert: "VaultVersionsDiffer",
   how: "One standby is upgraded, and the other nodes are forgotten",
   inputs: { version: "2.7.2", snapshot: "before-upgrade.snap" },
@@ -19,7 +19,7 @@ const SCENE: Scene = {
 };
 
 describeWith(["openbao", "openbao-previous", "prometheus", "alertmanager"], "alerts of versions, on OpenBao", () => {
-  playScenes("openbao", [SCENE], async () => ({
+  runTestCases("openbao", [TEST_CASE], async () => ({
     cluster: { binary: requireBinary("openbao-previous"), multiplier: 5 },
   }));
 });

@@ -10,9 +10,9 @@ import type { Round } from "./faults.ts";
 import type { World } from "./world.ts";
 
 /** Throws if the promise is broken. */
-type Scene = (round: Round) => Promise<void>;
+type Scenario = (round: Round) => Promise<void>;
 
-export const SCENES: Readonly<Record<string, Scene>> = {
+export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   "P13: the metric, the alert, the page and status name the same sealed node": async ({ world, dice }) => {
     const node = dice.pick(world.cluster.nodes);
     const { address } = dice.pick(world.replicas);

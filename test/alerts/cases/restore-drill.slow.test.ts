@@ -9,8 +9,8 @@ import { requireBinary } from "../../support/binaries.ts";
 import { describeWith } from "../../support/real.ts";
 import { saveSnapshot } from "../../troubles/operator.ts";
 import { FIRST_BACKUP } from "../../troubles/troubled-world.ts";
-import { playScenes } from "./play-scenes.ts";
-import type { Scene, Setup, AlertTestEnvironment } from "./scene.ts";
+import { runTestCases } from "./run-test-cases.ts";
+import type { AlertTestCase, Setup, AlertTestEnvironment } from "./test-case.ts";
 
 /** Runs `sealwatch drill restore` beside the server, while the holders type their key shares; gives its last line. */
 async function drill({ cluster, configFile, env }: AlertTestEnvironment): Promise<string | undefined> {
@@ -22,7 +22,7 @@ async function drill({ cluster, configFile, env }: AlertTestEnvironment): Promis
   return out.at(-1) ?? err.at(-1);
 }
 
-const SCENES: readonly Scene[] = [
+const TEST_CASES: readonly AlertTestCase[] = [
   {
     alert: "VaultRestoreDrillOverdue",
     how: "A restore drill should pass every week, and none was ever made",
@@ -56,5 +56,5 @@ const WEEKLY_DRILLS: Setup = {
 
 for (const product of ["openbao", "vault"] as const)
   describeWith([product, "bwrap", "prometheus", "alertmanager"], `alerts of restore drills, on ${product}`, () => {
-    playScenes(product, SCENES, WEEKLY_DRILLS);
+    runTestCases(product, TEST_CASES, WEEKLY_DRILLS);
   });

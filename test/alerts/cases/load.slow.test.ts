@@ -1,19 +1,19 @@
 import { join } from "node:path";
 import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import { SCENE_SPEED } from "../../support/rules.ts";
+import { TEST_CASE_SPEED } from "../../support/rules.ts";
 import { DEFAULT_COLLECTORS } from "../../../src/config/sections/exporter.ts";
 import { startWriter } from "../../runbooks/drills/slowness.ts";
 import { startPostgresql } from "../../support/postgresql.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { slowDownDisk } from "../../support/slow-disk.ts";
-import { playScenes } from "./play-scenes.ts";
-import type { Heal, Scene, AlertTestEnvironment } from "./scene.ts";
+import { runTestCases } from "./run-test-cases.ts";
+import type { Heal, AlertTestCase, AlertTestEnvironment } from "./test-case.ts";
 
 const NOT_FILLED = "Nothing is filled: the threshold is below what the machine uses, and is raised again to heal";
 
-const SCENES: readonly Scene[] = [
-  // First, because the leases of other scenes would be its past.
+const TEST_CASES: readonly AlertTestCase[] = [
+  // First, because the leases of other test cases would be its past.
   {
     alert: "VaultLeasesGrowing",
     how: "A client creates five tokens a second",
@@ -60,7 +60,7 @@ describeOnBoth(
   ["openbao", "vault", "prometheus", "alertmanager", "postgresql", "strace"],
   "alerts of latency, leases and machines",
   (product) => {
-    playScenes(product, SCENES, {
+    runTestCases(product, TEST_CASES, {
       cluster: { nodes: 1, multiplier: 5 },
       config: () => ({ exporter: { collectors: [...DEFAULT_COLLECTORS, "host"] } }),
     });
@@ -134,7 +134,7 @@ async function writeSlowly({ cluster, hold }: AlertTestEnvironment): Promise<Hea
 }
 
 /** A test must not fill the memory or the disk of the machine that it runs on. */
-function byThreshold(alert: string, thresholds: Readonly<Record<string, number>>): Scene {
+function byThreshold(alert: string, thresholds: Readonly<Record<string, number>>): AlertTestCase {
   const raised = Object.fromEntries(Object.keys(thresholds).map((name) => [name, 100]));
   return {
     alert,
@@ -142,10 +142,10 @@ function byThreshold(alert: string, thresholds: Readonly<Record<string, number>>
     thresholds,
     watchesItself: true,
     provoke: async ({ tune, watch }) => {
-      await tune({ speed: SCENE_SPEED, thresholds: raised });
+      await tune({ speed: TEST_CASE_SPEED, thresholds: raised });
       await watch();
-      await tune({ speed: SCENE_SPEED, thresholds });
-      return async () => await tune({ speed: SCENE_SPEED, thresholds: raised });
+      await tune({ speed: TEST_CASE_SPEED, thresholds });
+      return async () => await tune({ speed: TEST_CASE_SPEED, thresholds: raised });
     },
   };
 }

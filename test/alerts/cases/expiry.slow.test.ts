@@ -2,9 +2,9 @@ import { addCanary, addToken, CANARY_POLICY, mountPki, reconfigure } from "../..
 import { findBinary, requireBinary } from "../../support/binaries.ts";
 import { describeOnBoth, describeWith } from "../../support/real.ts";
 import { write } from "../../troubles/operator.ts";
-import { playScenes } from "./play-scenes.ts";
+import { runTestCases } from "./run-test-cases.ts";
 
-function pkiScene(alert, how, settings, cure) {
+function pkiTestCase(alert, how, settings, cure) {
   const mount = alert.toLowerCase();
   return {
     alert,
@@ -20,7 +20,7 @@ function pkiScene(alert, how, settings, cure) {
   };
 }
 
-function tokenScene(alert, how, left) {
+function tokenTestCase(alert, how, left) {
   return {
     alert,
     how,
@@ -35,7 +35,7 @@ function tokenScene(alert, how, left) {
 
 const SHORTER_TTL = { path: "roles/web", body: { ttl: "1m" } };
 
-const SCENES = [
+const TEST_CASES = [
   {
     alert: "VaultIssuerExpiresSoon",
     how: "The default issuer has ten of its 40 days left",
@@ -46,20 +46,20 @@ const SCENES = [
       return async () => await cluster.call(await cluster.activeNode(), "DELETE", "old/root");
     },
   },
-  pkiScene(
+  pkiTestCase(
     "VaultPkiExpiryImminent",
     "A role's TTL reaches past its issuer",
     { ttl: "23h", roleTtl: "24h" },
     SHORTER_TTL,
   ),
-  pkiScene(
+  pkiTestCase(
     "VaultCrlExpiresSoon",
     "A published CRL of two minutes is not rebuilt",
     { ttl: "400h", roleTtl: "1h", crl: "2m" },
     { path: "config/crl", body: { expiry: "72h", auto_rebuild: true } },
   ),
-  tokenScene("VaultTokenExpiresSoon", "A named token is renewed for only 30 of its 400 hours", "30h"),
-  tokenScene("VaultTokenExpiryImminent", "A named token is renewed for only one hour", "1h"),
+  tokenTestCase("VaultTokenExpiresSoon", "A named token is renewed for only 30 of its 400 hours", "30h"),
+  tokenTestCase("VaultTokenExpiryImminent", "A named token is renewed for only one hour", "1h"),
   {
     alert: "VaultCanaryFailing",
     how: "The canary's policy loses its path",
@@ -75,7 +75,7 @@ const SCENES = [
 const runbooks = ["first-look", "diagnose", "clients-failing"];
 
 describeOnBoth(["vault", "openbao", "openssl", "prometheus", "alertmanager"], "alerts of expiry", (product) => {
-  playScenes(product, SCENES, { cluster: { nodes: 1 }, runbooks });
+  runTestCases(product, TEST_CASES, { cluster: { nodes: 1 }, runbooks });
 });
 
 const REMOVED_PLUGIN = {
@@ -94,5 +94,8 @@ const REMOVED_PLUGIN = {
 };
 
 describeWith(["openbao", "openbao-previous", "openssl", "prometheus", "alertmanager"], "a plugin of OpenBao", () => {
-  playScenes("openbao", [REMOVED_PLUGIN], { cluster: { nodes: 1, binary: findBinary("openbao-previous") }, runbooks });
+  runTestCases("openbao", [REMOVED_PLUGIN], {
+    cluster: { nodes: 1, binary: findBinary("openbao-previous") },
+    runbooks,
+  });
 });

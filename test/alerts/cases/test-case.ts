@@ -2,23 +2,23 @@ import type { TestClusterOptions } from "../../support/openbao.ts";
 import type { TroubledWorld, WorldOptions } from "../../troubles/troubled-world.ts";
 
 /**
- * A scene provokes one alert on the real stack, and cures it. `availability.slow.test.ts` has examples.
+ * A test case provokes one alert on the real stack, and resolves it. `availability.slow.test.ts` has examples.
  *
- * List the scenes that can follow each other on one cluster, and give them to `playScenes` inside `describeWith`. A
- * scene must leave the cluster well; one that cannot, or needs another `Setup`, gets a `playScenes` of its own. The
- * harness does all the looking (see `play-scenes.ts`). The rules run 30 times as fast (a `for` is at least 1 s, a
- * range at least 10 s), but the servers and sealwatch do not. Set a threshold rather than make a million leases, and
- * keep the trouble up until `heal`.
+ * List the test cases that can follow each other on one cluster, and give them to `runTestCases` inside `describeWith`.
+ * A test case must leave the cluster healthy; one that cannot, or needs another `Setup`, gets a `runTestCases` of its
+ * own. The harness makes all the assertions (see `run-test-cases.ts`). The rules run 30 times as fast (a `for` is at
+ * least 1 s, a range at least 10 s), but the servers and sealwatch do not. Set a threshold rather than make a million
+ * leases, and keep the incident up until `heal`.
  *
  *     npm run test:all -- --alert VaultNodeSealed
  *
- * List an alert that cannot be provoked in `WITHOUT_SCENE` (`test/results/subjects.ts`).
+ * List an alert that cannot be provoked in `WITHOUT_TEST_CASE` (`test/results/subjects.ts`).
  */
-export type Scene = {
+export type AlertTestCase = {
   readonly alert: string;
   /** How it is provoked, in a sentence without a full stop. It says so if anything in it is not real. */
   readonly how: string;
-  /** As for `sealwatch alerts --set`; they hold for this scene alone. */
+  /** As for `sealwatch alerts --set`; they hold for this test case alone. */
   readonly thresholds?: Readonly<Record<string, number>>;
   /** In place of a `for` of many hours, which is still too long when it is sped up. */
   readonly for?: string;
@@ -40,7 +40,7 @@ export type AlertTestEnvironment = TroubledWorld & {
   readonly watch: () => Promise<TroubledWorld["prometheus"]>;
 };
 
-/** What the scenes play on: sealwatch's configuration (`config`, `entry`, `addresses`), and the cluster. */
+/** The setup of the test cases: sealwatch's configuration (`config`, `entry`, `addresses`), and the cluster. */
 export type Setup = WorldOptions & {
   /** Default: three nodes without TLS. One node starts faster. */
   readonly cluster?: Partial<TestClusterOptions>;

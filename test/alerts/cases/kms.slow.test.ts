@@ -8,8 +8,8 @@ import { describeWith } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
 import { restart, write } from "../../troubles/operator.ts";
-import { playScenes } from "./play-scenes.ts";
-import type { MakeSetup, Scene } from "./scene.ts";
+import { runTestCases } from "./run-test-cases.ts";
+import type { MakeSetup, AlertTestCase } from "./test-case.ts";
 
 /** Neither product would try its key service within 10 minutes; OpenBao can be told to, and Vault does at a takeover. */
 function playOutage(product: ServerProduct): void {
@@ -20,7 +20,7 @@ function playOutage(product: ServerProduct): void {
     const seal = { type: "transit", from: kms, ...(isVault ? {} : { checkEvery: "2s" }) } as const;
     return { cluster: { nodes: isVault ? 3 : 1, seal } };
   };
-  const scene: Scene = {
+  const testCase: AlertTestCase = {
     alert: "VaultKmsUnavailable",
     how: isVault
       ? "The transit server that unseals the cluster is killed, and the leader steps down so that the next one checks"
@@ -32,7 +32,7 @@ function playOutage(product: ServerProduct): void {
       return async () => await Promise.all(kms.nodes.map(async (node) => await restart(node)));
     },
   };
-  playScenes(product, [scene], setup);
+  runTestCases(product, [testCase], setup);
 }
 
 for (const product of ["openbao", "vault"] as const)
@@ -54,7 +54,7 @@ describeWith(["openbao", "moto", "prometheus", "alertmanager"], "alerts of the k
     ];
     return { cluster: { nodes: 1 }, entry: () => ({ kmsKeys }) };
   };
-  const scenes: readonly Scene[] = [
+  const testCases: readonly AlertTestCase[] = [
     {
       alert: "VaultKmsKeyDisabled",
       how: "The configured key is disabled in moto, a stand-in for AWS; the cluster is not sealed with it",
@@ -72,5 +72,5 @@ describeWith(["openbao", "moto", "prometheus", "alertmanager"], "alerts of the k
       },
     },
   ];
-  playScenes("openbao", scenes, setup);
+  runTestCases("openbao", testCases, setup);
 });

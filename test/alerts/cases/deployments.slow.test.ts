@@ -9,12 +9,12 @@ import { describeWith } from "../../support/real.ts";
 import { SHARED_STORAGES, type SharedStorage } from "../../support/shared-storage.ts";
 import { editConfig, restart } from "../../troubles/operator.ts";
 import { waitForSeries } from "../../troubles/surfaces.ts";
-import { playScenes } from "./play-scenes.ts";
-import type { Scene } from "./scene.ts";
+import { runTestCases } from "./run-test-cases.ts";
+import type { AlertTestCase } from "./test-case.ts";
 
 let storage: SharedStorage;
 
-const ON_POSTGRESQL: readonly Scene[] = [
+const ON_POSTGRESQL: readonly AlertTestCase[] = [
   {
     alert: "VaultStorageSlow",
     how: "PostgreSQL takes half a second for each write",
@@ -56,7 +56,7 @@ const ON_POSTGRESQL: readonly Scene[] = [
   },
 ];
 
-const THROUGH_HAPROXY: readonly Scene[] = [
+const THROUGH_HAPROXY: readonly AlertTestCase[] = [
   {
     alert: "VaultMemberUnheard",
     how: "A standby is sealed, and sealwatch may ask only haproxy",
@@ -109,11 +109,11 @@ async function startRoute(target: number) {
 }
 
 function playAll(product: ServerProduct): void {
-  playScenes(product, ON_POSTGRESQL, async (hold) => {
+  runTestCases(product, ON_POSTGRESQL, async (hold) => {
     storage = hold(await SHARED_STORAGES.postgresql());
     return { cluster: { storageStanza: storage.stanza } };
   });
-  playScenes(product, THROUGH_HAPROXY, { cluster: { multiplier: 3 } });
+  runTestCases(product, THROUGH_HAPROXY, { cluster: { multiplier: 3 } });
 }
 
 const NEEDS = ["postgresql", "haproxy", "prometheus", "alertmanager"] as const;

@@ -2,10 +2,10 @@ import { standbysOf } from "../../runbooks/drills/seen.ts";
 import { describeWith } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
 import { restart } from "../../troubles/operator.ts";
-import { playScenes } from "./play-scenes.ts";
-import type { Scene } from "./scene.ts";
+import { runTestCases } from "./run-test-cases.ts";
+import type { AlertTestCase } from "./test-case.ts";
 
-const SCENES: readonly Scene[] = [
+const TEST_CASES: readonly AlertTestCase[] = [
   {
     alert: "VaultNodeSealed",
     how: "A standby is sealed",
@@ -37,5 +37,5 @@ const SCENES: readonly Scene[] = [
 ];
 
 describeWith(["openbao", "prometheus", "alertmanager"], "alerts of availability, on OpenBao", () => {
-  playScenes("openbao", SCENES);
+  runTestCases("openbao", TEST_CASES);
 });

@@ -9,8 +9,8 @@ import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
 import { systemClock } from "../../../src/app/system.ts";
 import { describeWith } from "../../support/real.ts";
-import { playScenes } from "./play-scenes.ts";
-import type { MakeSetup, Scene } from "./scene.ts";
+import { runTestCases } from "./run-test-cases.ts";
+import type { MakeSetup, AlertTestCase } from "./test-case.ts";
 
 const WELL = { expiresInDays: 200, terminatesInDays: 260, state: "stream-wals", connection: "ready" };
 
@@ -65,7 +65,7 @@ const behindProxy: MakeSetup = async (hold) => {
   };
 };
 
-function scene(alert: string, says: string, change: Partial<typeof WELL>): Scene {
+function testCase(alert: string, says: string, change: Partial<typeof WELL>): AlertTestCase {
   return {
     alert,
     how: `Needs Vault Enterprise, so a proxy before a community server says that ${says}`,
@@ -76,17 +76,17 @@ function scene(alert: string, says: string, change: Partial<typeof WELL>): Scene
   };
 }
 
-const SCENES: readonly Scene[] = [
-  { ...scene("VaultLicenseEndsSoon", "the licence expires in 20 days", { expiresInDays: 20 }), for: "5m" },
-  scene("VaultLicenseTerminates", "the licence terminates in two days", { expiresInDays: -58, terminatesInDays: 2 }),
-  scene("VaultReplicationBroken", "a secondary has no connection", { connection: "transient_failure" }),
-  scene("VaultReplicationLagging", "a secondary stays in merkle-sync", { state: "merkle-sync" }),
+const TEST_CASES: readonly AlertTestCase[] = [
+  { ...testCase("VaultLicenseEndsSoon", "the licence expires in 20 days", { expiresInDays: 20 }), for: "5m" },
+  testCase("VaultLicenseTerminates", "the licence terminates in two days", { expiresInDays: -58, terminatesInDays: 2 }),
+  testCase("VaultReplicationBroken", "a secondary has no connection", { connection: "transient_failure" }),
+  testCase("VaultReplicationLagging", "a secondary stays in merkle-sync", { state: "merkle-sync" }),
 ];
 
 describeWith(
   ["vault", "prometheus", "alertmanager"],
   "alerts of Vault Enterprise, with its documented responses",
   () => {
-    playScenes("vault", SCENES, behindProxy);
+    runTestCases("vault", TEST_CASES, behindProxy);
   },
 );
