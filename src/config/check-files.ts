@@ -22,7 +22,10 @@ import type { Config } from "./schema.ts";
 import type { ClusterConfig } from "./sections/cluster.ts";
 import type { SecretSource } from "./sections/values.ts";
 
-type World = { readonly env: Readonly<Record<string, string | undefined>>; readonly readers: ConfigReaders };
+type FileCheckDependencies = {
+  readonly env: Readonly<Record<string, string | undefined>>;
+  readonly readers: ConfigReaders;
+};
 
 /**
  * Checks that the files and variables named in the configuration exist. What sealwatch cannot work without is an error.
@@ -31,37 +34,46 @@ type World = { readonly env: Readonly<Record<string, string | undefined>>; reado
  * - Backup destinations: they may be mounted or get their keys later, and a metric reports that they are missing.
  * - Programs and the directory of investigations: only some runbooks need them.
  */
-export async function checkFiles(config: Config, world: World): Promise<readonly ConfigProblem[]> {
+export async function checkFiles(
+  config: Config,
+  dependencies: FileCheckDependencies,
+): Promise<readonly ConfigProblem[]> {
   const ofCalls = filesOfCalls(config);
   const ofServices = filesOfServices(config);
   const ofKeys = filesOfKmsKeys(config);
   const found = await Promise.all([
-    ...[...tokensOf(config), ...ofServices.tokens].map(async (named) => await checkSecret(named, readToken, world)),
-    ...[...secretsOf(config), ...ofServices.secrets].map(async (named) => await checkSecret(named, readSecret, world)),
-    ...[...cloudSecretsOf(config), ...ofKeys.secrets].map(
-      async ({ read, ...named }) => await checkSecret(named, read, world),
+    ...[...tokensOf(config), ...ofServices.tokens].map(
+      async (named) => await checkSecret(named, readToken, dependencies),
     ),
-    ...[...kubeconfigsOf(config), ...ofKeys.libraries].map(async (named) => await checkFile(named, world)),
-    ...[...directoriesOf(config), ...ofCalls.directories].map(async (named) => await checkDirectory(named, world)),
-    ...config.clusters.map(async ({ restoreDrill }, index) => await checkDrillFiles(restoreDrill, index, world)),
+    ...[...secretsOf(config), ...ofServices.secrets].map(
+      async (named) => await checkSecret(named, readSecret, dependencies),
+    ),
+    ...[...cloudSecretsOf(config), ...ofKeys.secrets].map(
+      async ({ read, ...named }) => await checkSecret(named, read, dependencies),
+    ),
+    ...[...kubeconfigsOf(config), ...ofKeys.libraries].map(async (named) => await checkFile(named, dependencies)),
+    ...[...directoriesOf(config), ...ofCalls.directories].map(
+      async (named) => await checkDirectory(named, dependencies),
+    ),
+    ...config.clusters.map(async ({ restoreDrill }, index) => await checkDrillFiles(restoreDrill, index, dependencies)),
     ...[...programsOf(config), ...ofCalls.programs, ...ofKeys.programs].map(
-      async (named) => await checkProgram(named, world),
+      async (named) => await checkProgram(named, dependencies),
     ),
   ]);
   return [
     ...found.flat(),
-    ...[...tlsFilesOf(config), ...ofServices.tls, ...ofKeys.tls].flatMap((named) => checkTlsFiles(named, world)),
+    ...[...tlsFilesOf(config), ...ofServices.tls, ...ofKeys.tls].flatMap((named) => checkTlsFiles(named, dependencies)),
   ];
 }
 
 async function checkSecret(
   { path, value, severity }: Named<SecretSource>,
   read: typeof readSecret,
-  world: World,
+  dependencies: FileCheckDependencies,
 ): Promise<readonly ConfigProblem[]> {
   if (value === undefined) return [];
   try {
-    await read(value, world);
+    await read(value, dependencies);
     return [];
   } catch (error) {
     if (!(error instanceof FailureError)) throw error;
@@ -69,7 +81,10 @@ async function checkSecret(
   }
 }
 
-function checkTlsFiles({ path, value = {}, severity }: Named<TlsFiles>, { readers }: World): readonly ConfigProblem[] {
+function checkTlsFiles(
+  { path, value = {}, severity }: Named<TlsFiles>,
+  { readers }: FileCheckDependencies,
+): readonly ConfigProblem[] {
   const pems = parsePems(value, readPemTexts(value, readers.readPem));
   if (pems.ok) return [];
   return pems.problems.map(({ key, message }) => ({
@@ -82,7 +97,7 @@ function checkTlsFiles({ path, value = {}, severity }: Named<TlsFiles>, { reader
 
 async function checkFile(
   { path, value, severity }: Named<string>,
-  { readers }: World,
+  { readers }: FileCheckDependencies,
 ): Promise<readonly ConfigProblem[]> {
   if (value === undefined || (await readers.exists(value))) return [];
   return [{ path, rule: "unreadable-file", severity, message: `the file ${value} is not there` }];
@@ -92,7 +107,7 @@ async function checkFile(
 async function checkDrillFiles(
   drill: ClusterConfig["restoreDrill"],
   cluster: number,
-  world: World,
+  dependencies: FileCheckDependencies,
 ): Promise<readonly ConfigProblem[]> {
   if (drill === undefined) return [];
   const base = ["clusters", cluster, "restoreDrill"];
@@ -102,20 +117,22 @@ async function checkDrillFiles(
     severity: "warning",
   });
   const found = await Promise.all([
-    checkSecret(named(drill.token, "token"), readToken, world),
-    ...secretsOfAuth(drill.auth, [...base, "auth"]).map(async (each) => await checkSecret(each, readSecret, world)),
-    checkProgram(named(drill.program?.includes("/") === true ? drill.program : undefined, "program"), world),
-    checkFile(named(drill.sealFile, "sealFile"), world),
-    ...drill.files.map(async (file, at) => await checkFile(named(file, "files", at), world)),
-    checkDirectory(named(drill.directory, "directory"), world),
-    checkDirectory(named(drill.pluginDirectory, "pluginDirectory"), world),
+    checkSecret(named(drill.token, "token"), readToken, dependencies),
+    ...secretsOfAuth(drill.auth, [...base, "auth"]).map(
+      async (each) => await checkSecret(each, readSecret, dependencies),
+    ),
+    checkProgram(named(drill.program?.includes("/") === true ? drill.program : undefined, "program"), dependencies),
+    checkFile(named(drill.sealFile, "sealFile"), dependencies),
+    ...drill.files.map(async (file, at) => await checkFile(named(file, "files", at), dependencies)),
+    checkDirectory(named(drill.directory, "directory"), dependencies),
+    checkDirectory(named(drill.pluginDirectory, "pluginDirectory"), dependencies),
   ]);
   return found.flat();
 }
 
 async function checkDirectory(
   { path, value, severity }: Named<string>,
-  { readers }: World,
+  { readers }: FileCheckDependencies,
 ): Promise<readonly ConfigProblem[]> {
   if (value === undefined || (await readers.isDirectory(value))) return [];
   return [{ path, rule: "missing-directory", severity, message: `the directory ${value} is not there` }];
@@ -123,7 +140,7 @@ async function checkDirectory(
 
 async function checkProgram(
   { path, value, severity }: Named<string>,
-  { readers }: World,
+  { readers }: FileCheckDependencies,
 ): Promise<readonly ConfigProblem[]> {
   if (value === undefined || (await readers.isProgram(value))) return [];
   return [

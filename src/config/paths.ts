@@ -86,7 +86,7 @@ function pathWarning(path: DocumentPath, message: string): ConfigProblem {
  */
 const SERVICE_DIRECTORY = "/var/lib/sealwatch";
 
-type StoreWorld = {
+type StorePathContext = {
   readonly file: string | undefined;
   readonly address: string | undefined;
   readonly env: Environment;
@@ -96,13 +96,13 @@ type StoreWorld = {
 /** Gives the SQLite store an absolute path, and warns if that depends on the current folder. Creates no file. */
 export async function resolveStorePath(
   store: StoreConfig,
-  world: StoreWorld,
+  context: StorePathContext,
 ): Promise<{ readonly store: StoreConfig; readonly problems: readonly ConfigProblem[] }> {
   const { path: written, postgres } = store;
   if (postgres !== undefined || (written !== undefined && (isAbsolute(written) || !isStoreFile(written))))
     return { store, problems: [] };
   const { path, warning } =
-    written === undefined ? await defaultStorePath(world) : await relativeStorePath(written, world);
+    written === undefined ? await defaultStorePath(context) : await relativeStorePath(written, context);
   return {
     store: { ...store, path, ...(written === undefined && { isDefault: true }) },
     problems: warning === undefined ? [] : [pathWarning(["store", "path"], warning)],
@@ -113,7 +113,7 @@ export async function resolveStorePath(
  * Unlike other files, a store in the current folder wins over one beside the configuration, so that a stray file cannot
  * hide a service's runs.
  */
-async function relativeStorePath(written: string, { file = "", readers }: StoreWorld): Promise<ChosenPath> {
+async function relativeStorePath(written: string, { file = "", readers }: StorePathContext): Promise<ChosenPath> {
   const { exists, isWritable } = readers;
   const beside = resolve(dirname(file), written);
   const canBeBeside = (await exists(beside)) || (await isWritable(dirname(beside)));
@@ -121,14 +121,14 @@ async function relativeStorePath(written: string, { file = "", readers }: StoreW
   return isHere && resolve(written) !== beside ? fromCurrentFolder(written, beside) : { path: beside };
 }
 
-async function defaultStorePath(world: StoreWorld): Promise<ChosenPath> {
-  const { env, readers } = world;
+async function defaultStorePath(context: StorePathContext): Promise<ChosenPath> {
+  const { env, readers } = context;
   if (await readers.exists(DEFAULT_STORE_PATH)) {
     const path = resolve(DEFAULT_STORE_PATH);
     const warning = `the store in the current folder is used, and commands in other folders do not see its runs; write store: { path: ${path} }`;
     return { path, warning };
   }
-  const name = fileNameOf(world);
+  const name = fileNameOf(context);
   const directories = stateDirectories(env);
   // A service and a terminal have different variables, so search every directory before choosing one for a new store.
   for (const { directory } of directories)
@@ -143,7 +143,7 @@ async function defaultStorePath(world: StoreWorld): Promise<ChosenPath> {
  * the other's runs. Symbolic links are not resolved, because the target of a ConfigMap's or a release's link changes
  * with each update.
  */
-function fileNameOf({ file, address }: StoreWorld): string {
+function fileNameOf({ file, address }: StorePathContext): string {
   const owner = [file === undefined ? "" : resolve(file), address === undefined ? "" : new URL(address).href];
   const digest = createHash("sha256").update(owner.join("\n").replace(/\/+$/u, "")).digest("hex");
   return `store-${digest.slice(0, 12)}.db`;

@@ -1,6 +1,6 @@
 import type { LoadedRun } from "../runs/runner/ports.ts";
 import { readSamples } from "./demo-rules.ts";
-import type { DemoWorld } from "./demo-world.ts";
+import type { DemoEnvironment } from "./demo-environment.ts";
 import type { StandInMessage } from "./slack/workspace.ts";
 import { waitFor } from "./wait-for.ts";
 
@@ -25,7 +25,7 @@ export type TourReporter = {
   readonly show: (message: StandInMessage) => void;
 };
 
-export function createTourReporter(world: DemoWorld, io: Output, stepTimeoutMs = STEP_TIMEOUT_MS): TourReporter {
+export function createTourReporter(demo: DemoEnvironment, io: Output, stepTimeoutMs = STEP_TIMEOUT_MS): TourReporter {
   const see = async <T>(what: string, probe: () => Promise<T | undefined>): Promise<T> => {
     const seen = await waitFor(what, probe, { timeoutMs: stepTimeoutMs });
     io.out(`  ✔ ${what}`);
@@ -36,11 +36,11 @@ export function createTourReporter(world: DemoWorld, io: Output, stepTimeoutMs =
     say: (text) => io.out(`    ${text}`),
     see,
     metric: async (what, name, wanted) =>
-      void (await see(what, async () => await readMetric(world.app.address, name, wanted))),
-    message: async (what, fits) => await see(what, async () => world.slack.messages().find(fits)),
+      void (await see(what, async () => await readMetric(demo.app.address, name, wanted))),
+    message: async (what, fits) => await see(what, async () => demo.slack.messages().find(fits)),
     run: async (what, id, fits) =>
       await see(what, async () => {
-        const loaded = await world.app.core.runs.get(id);
+        const loaded = await demo.app.core.runs.get(id);
         return loaded !== undefined && fits(loaded) ? loaded : undefined;
       }),
     show: (message) => {

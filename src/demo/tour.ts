@@ -1,22 +1,22 @@
 import type { LoadedRun } from "../runs/runner/ports.ts";
 import { numbered, ACTIONS, BLOCKS, VIEWS } from "../slack/ids.ts";
 import { CLUSTER } from "./demo-cluster.ts";
-import { PEOPLE, type DemoWorld } from "./demo-world.ts";
+import { PEOPLE, type DemoEnvironment } from "./demo-environment.ts";
 import type { StandInMessage } from "./slack/workspace.ts";
 import { createTourReporter, type Output, type TourReporter } from "./tour-reporter.ts";
 
 /** Plays two incidents: a sealed node, and a lost peer with a gate. Throws at the first step that is not observed. */
-export async function playTour(world: DemoWorld, io: Output): Promise<void> {
-  const reporter = createTourReporter(world, io);
-  const leader = await world.cluster.leader();
-  const [first = "", second = ""] = world.cluster.nodes.map(({ name }) => name).filter((name) => name !== leader);
-  await sealedNode(world, reporter, first);
-  await lostPeer(world, reporter, second);
+export async function playTour(demo: DemoEnvironment, io: Output): Promise<void> {
+  const reporter = createTourReporter(demo, io);
+  const leader = await demo.cluster.leader();
+  const [first = "", second = ""] = demo.cluster.nodes.map(({ name }) => name).filter((name) => name !== leader);
+  await sealedNode(demo, reporter, first);
+  await lostPeer(demo, reporter, second);
   io.out("\nEvery stage was observed. Try it yourself: npm run demo");
 }
 
-async function sealedNode(world: DemoWorld, reporter: TourReporter, node: string): Promise<void> {
-  const { cluster } = world;
+async function sealedNode(demo: DemoEnvironment, reporter: TourReporter, node: string): Promise<void> {
+  const { cluster } = demo;
   reporter.title(`03:02  ${node} of cluster ${CLUSTER} becomes sealed. Vault's own metrics would not show it.`);
   await reporter.metric("before: the metric says that it is not sealed", "sealwatch_node_sealed", { node, value: 0 });
   await cluster.seal(node);
@@ -24,8 +24,8 @@ async function sealedNode(world: DemoWorld, reporter: TourReporter, node: string
     node,
     value: 1,
   });
-  const card = await openCard(world, reporter, "VaultNodeSealed");
-  const runId = await openRunbook(world, reporter, card);
+  const card = await openCard(demo, reporter, "VaultNodeSealed");
+  const runId = await openRunbook(demo, reporter, card);
   const waiting = await reporter.run("the run waits for the holders of the key shares", runId, isAtManual);
   showSteps(reporter, waiting);
   for (let holder = 0; holder < cluster.threshold; holder++) {
@@ -46,15 +46,15 @@ async function sealedNode(world: DemoWorld, reporter: TourReporter, node: string
   await resolvedCard(reporter, card);
 }
 
-async function lostPeer(world: DemoWorld, reporter: TourReporter, node: string): Promise<void> {
-  const { cluster, slack } = world;
+async function lostPeer(demo: DemoEnvironment, reporter: TourReporter, node: string): Promise<void> {
+  const { cluster, slack } = demo;
   reporter.title(`04:10  ${node} is gone for good: the machine and its disk are destroyed.`);
   await cluster.destroy(node);
   await reporter.metric("fault: the margin is 0, one more loss stops the cluster", "sealwatch_raft_margin", {
     value: 0,
   });
-  const card = await openCard(world, reporter, "VaultQuorumAtRisk");
-  const runId = await openRunbook(world, reporter, card);
+  const card = await openCard(demo, reporter, "VaultQuorumAtRisk");
+  const runId = await openRunbook(demo, reporter, card);
   await reporter.run("the run asks a human whether the machine is gone for good", runId, isAtManual);
   const question = await reporter.message("its message has a button", hasButton(ACTIONS.manualDone, runId));
   await slack.as(PEOPLE.alice).click(question.ts, ACTIONS.manualDone);
@@ -66,14 +66,14 @@ async function lostPeer(world: DemoWorld, reporter: TourReporter, node: string):
   showSteps(reporter, gated);
   const gate = await reporter.message("the gate is a message of its own", hasButton(ACTIONS.confirmGate, runId));
   reporter.show(gate);
-  await refusedStarter(world, reporter, gate);
-  await wrongPhrase(world, reporter, gate);
-  await approve(world, reporter, { person: "bob", runId, gate });
-  await approve(world, reporter, { person: "carol", runId, gate });
+  await refusedStarter(demo, reporter, gate);
+  await wrongPhrase(demo, reporter, gate);
+  await approve(demo, reporter, { person: "bob", runId, gate });
+  await approve(demo, reporter, { person: "carol", runId, gate });
   await reporter.see(`repair: ${node} is gone from raft's configuration, read from the cluster itself`, async () =>
     (await cluster.members()).includes(node) ? undefined : true,
   );
-  await keepTheMargin(world, reporter, runId);
+  await keepTheMargin(demo, reporter, runId);
   const ended = await reporter.run(
     "the run is resolved",
     runId,
@@ -84,15 +84,15 @@ async function lostPeer(world: DemoWorld, reporter: TourReporter, node: string):
 }
 
 /** The run offers to wait for a replacement node; the demo has none. */
-async function keepTheMargin(world: DemoWorld, reporter: TourReporter, runId: string): Promise<void> {
+async function keepTheMargin(demo: DemoEnvironment, reporter: TourReporter, runId: string): Promise<void> {
   const finish = numbered(ACTIONS.choose, 1);
   const question = await reporter.message("it asks whether a replacement joins now", hasButton(finish, runId));
-  await world.slack.as(PEOPLE.alice).click(question.ts, finish);
+  await demo.slack.as(PEOPLE.alice).click(question.ts, finish);
 }
 
-async function openCard(world: DemoWorld, reporter: TourReporter, alert: string): Promise<StandInMessage> {
+async function openCard(demo: DemoEnvironment, reporter: TourReporter, alert: string): Promise<StandInMessage> {
   await reporter.see(`alert: ${alert} fires`, async () =>
-    (await world.app.core.store.alerts.list()).find(({ key, status }) => key.includes(alert) && status === "firing"),
+    (await demo.app.core.store.alerts.list()).find(({ key, status }) => key.includes(alert) && status === "firing"),
   );
   const card = await reporter.message(
     "card: one message in the channel",
@@ -105,19 +105,19 @@ async function openCard(world: DemoWorld, reporter: TourReporter, alert: string)
   return card;
 }
 
-async function openRunbook(world: DemoWorld, reporter: TourReporter, card: StandInMessage): Promise<string> {
-  const before = new Set((await world.app.core.runs.list({ limit: 100 })).map(({ run }) => run.id));
-  await world.slack.as(PEOPLE.alice).click(card.ts, ACTIONS.openRunbook);
+async function openRunbook(demo: DemoEnvironment, reporter: TourReporter, card: StandInMessage): Promise<string> {
+  const before = new Set((await demo.app.core.runs.list({ limit: 100 })).map(({ run }) => run.id));
+  await demo.slack.as(PEOPLE.alice).click(card.ts, ACTIONS.openRunbook);
   return await reporter.see("alice presses Open runbook: the run starts in the card's thread", async () => {
-    const runs = await world.app.core.runs.list({ limit: 100 });
+    const runs = await demo.app.core.runs.list({ limit: 100 });
     return runs.find(({ run }) => !before.has(run.id))?.run.id;
   });
 }
 
-async function refusedStarter(world: DemoWorld, reporter: TourReporter, gate: StandInMessage): Promise<void> {
-  const alice = world.slack.as(PEOPLE.alice);
+async function refusedStarter(demo: DemoEnvironment, reporter: TourReporter, gate: StandInMessage): Promise<void> {
+  const alice = demo.slack.as(PEOPLE.alice);
   await alice.click(gate.ts, ACTIONS.confirmGate);
-  await world.slack.waitForView(PEOPLE.alice, VIEWS.confirmGate);
+  await demo.slack.waitForView(PEOPLE.alice, VIEWS.confirmGate);
   const response = await alice.submit(VIEWS.confirmGate, { [BLOCKS.phrase]: CLUSTER });
   await reporter.see("alice, who started the run, may not approve it", async () =>
     response.outcome === "errors" ? true : undefined,
@@ -126,10 +126,10 @@ async function refusedStarter(world: DemoWorld, reporter: TourReporter, gate: St
   await alice.close(VIEWS.confirmGate);
 }
 
-async function wrongPhrase(world: DemoWorld, reporter: TourReporter, gate: StandInMessage): Promise<void> {
-  const bob = world.slack.as(PEOPLE.bob);
+async function wrongPhrase(demo: DemoEnvironment, reporter: TourReporter, gate: StandInMessage): Promise<void> {
+  const bob = demo.slack.as(PEOPLE.bob);
   await bob.click(gate.ts, ACTIONS.confirmGate);
-  await world.slack.waitForView(PEOPLE.bob, VIEWS.confirmGate);
+  await demo.slack.waitForView(PEOPLE.bob, VIEWS.confirmGate);
   const response = await bob.submit(VIEWS.confirmGate, { [BLOCKS.phrase]: "stage" });
   await reporter.see("bob types another cluster's name and is refused", async () =>
     response.outcome === "errors" ? true : undefined,
@@ -138,13 +138,13 @@ async function wrongPhrase(world: DemoWorld, reporter: TourReporter, gate: Stand
 }
 
 async function approve(
-  world: DemoWorld,
+  demo: DemoEnvironment,
   reporter: TourReporter,
   { person, runId, gate }: { person: "bob" | "carol"; runId: string; gate: StandInMessage },
 ): Promise<void> {
-  const hands = world.slack.as(PEOPLE[person]);
+  const hands = demo.slack.as(PEOPLE[person]);
   await hands.click(gate.ts, ACTIONS.confirmGate);
-  await world.slack.waitForView(PEOPLE[person], VIEWS.confirmGate);
+  await demo.slack.waitForView(PEOPLE[person], VIEWS.confirmGate);
   await hands.submit(VIEWS.confirmGate, { [BLOCKS.phrase]: CLUSTER });
   await reporter.run(`${person} types "${CLUSTER}" and approves`, runId, ({ run }) =>
     run.gates.some((record) => record.gate.votes.some((vote) => vote.by.name === person)),

@@ -29,7 +29,7 @@ export const REPLY_KEYS = Object.keys(REPLY) as readonly (keyof Reply)[];
 
 const Name = z.string().min(1).optional();
 
-/** What the world answers to a call of one's own, to a program under `exec`, or to an HTTP probe. */
+/** The scripted response to a custom call, to a program under `exec`, or to an HTTP probe. */
 export const ScriptedResponse = z
   .strictObject({
     call: Name.describe("The name of a call under `calls` in the configuration."),

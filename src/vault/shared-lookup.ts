@@ -6,7 +6,7 @@ import type { Clock, Timers, Timestamp } from "../lib/clock.ts";
 import { withDeadline } from "../lib/deadline.ts";
 import { realTimers } from "../lib/wire/real-timers.ts";
 
-type LookupWorld = Timers & Clock & { readonly addresses: (host: string) => Promise<readonly LookupAddress[]> };
+type LookupDependencies = Timers & Clock & { readonly addresses: (host: string) => Promise<readonly LookupAddress[]> };
 
 /** A working resolver has responded by then. */
 const LATE_AFTER_MS = 300;
@@ -14,7 +14,7 @@ const LATE_AFTER_MS = 300;
 /** How long a cached address may stand in for a late response: it may be given to another machine later. */
 const KNOWN_FOR_MS = 600_000;
 
-const machine: LookupWorld = {
+const machine: LookupDependencies = {
   addresses: async (host) => await dnsLookup(host, { all: true }),
   now: () => performance.now(),
   ...realTimers,
@@ -27,16 +27,16 @@ type Known = { readonly addresses: readonly LookupAddress[]; readonly at: Timest
  * late. Node has two threads for all lookups and cannot cancel one, so a name with a dead DNS server would otherwise
  * block the names of every other cluster.
  */
-export function createSharedLookup(world: LookupWorld = machine): LookupFunction {
+export function createSharedLookup(dependencies: LookupDependencies = machine): LookupFunction {
   const inFlight = new Map<string, Promise<readonly LookupAddress[]>>();
   const known = new Map<string, Known>();
   const lookUpOnce = (host: string): Promise<readonly LookupAddress[]> => {
     const response =
       inFlight.get(host) ??
-      world
+      dependencies
         .addresses(host)
         .then((addresses) => {
-          known.set(host, { addresses, at: world.now() });
+          known.set(host, { addresses, at: dependencies.now() });
           return addresses;
         })
         .finally(() => inFlight.delete(host));
@@ -46,8 +46,8 @@ export function createSharedLookup(world: LookupWorld = machine): LookupFunction
   const find = async (host: string): Promise<readonly LookupAddress[]> => {
     const response = lookUpOnce(host);
     const last = known.get(host);
-    if (last === undefined || world.now() - last.at > KNOWN_FOR_MS) return await response;
-    return await withDeadline(response, { timers: world, timeoutMs: LATE_AFTER_MS }, () => last.addresses);
+    if (last === undefined || dependencies.now() - last.at > KNOWN_FOR_MS) return await response;
+    return await withDeadline(response, { timers: dependencies, timeoutMs: LATE_AFTER_MS }, () => last.addresses);
   };
   const findFor = callbackify(find);
   return (host, { all = false }, callback) => {

@@ -13,9 +13,9 @@ import { main } from "../../src/cli/main.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { ACTIONS, BLOCKS, VIEWS } from "../../src/slack/ids.ts";
 import { PEOPLE } from "../support/slack-people.ts";
-import { assistantTokenOf, fieldOf, pageAt, post, startSignInWorld, startToGate } from "../web/sign-in-world.ts";
-import type { SignInWorld } from "../web/sign-in-world.ts";
-import { holds } from "./night-world.ts";
+import { assistantTokenOf, fieldOf, pageAt, post, startSignInFixture, startToGate } from "../web/sign-in-fixture.ts";
+import type { SignInFixture } from "../web/sign-in-fixture.ts";
+import { holds } from "./night-fixture.ts";
 
 /*
  * P3 for every form of secret that sealwatch recognises: each goes through each input, and then all responses, the log,
@@ -55,37 +55,37 @@ const FORMS = [
 ] as const;
 const CANARIES = FORMS.map(([, ...parts]) => parts.join(""));
 
-let world: SignInWorld;
+let fixture: SignInFixture;
 let run: Awaited<ReturnType<typeof startToGate>>;
 beforeAll(async () => {
-  world = await startSignInWorld();
-  run = await startToGate(world);
+  fixture = await startSignInFixture();
+  run = await startToGate(fixture);
 });
-afterAll(async () => await world[Symbol.asyncDispose]());
+afterAll(async () => await fixture[Symbol.asyncDispose]());
 
 /** Each sends a canary, and gives what the sender gets back. */
 const INPUTS: Record<string, (canary: string) => Promise<readonly unknown[]>> = {
   "Slack's commands": async (canary) => {
     const texts = ["", "status ", "runbook ", "runbook sealed-node prod node=", "silence ", `note ${run.runId} `];
-    const responses = (): number => world.slack.ephemerals(PEOPLE.alice).length;
+    const responses = (): number => fixture.slack.ephemerals(PEOPLE.alice).length;
     const wanted = responses() + texts.length;
-    for (const text of texts) await world.slack.as(PEOPLE.alice).slash("/vault", text + canary);
+    for (const text of texts) await fixture.slack.as(PEOPLE.alice).slash("/vault", text + canary);
     await waitFor("an answer to each command", async () => responses() >= wanted || undefined);
     return [];
   },
   "a form in Slack": async (canary) => {
-    const bob = world.slack.as(PEOPLE.bob);
-    await bob.click(await world.slack.waitForMessage((message) => holds(message, ACTIONS.reject)), ACTIONS.reject);
-    const form = await world.slack.waitForView(PEOPLE.bob, VIEWS.rejectGate);
+    const bob = fixture.slack.as(PEOPLE.bob);
+    await bob.click(await fixture.slack.waitForMessage((message) => holds(message, ACTIONS.reject)), ACTIONS.reject);
+    const form = await fixture.slack.waitForView(PEOPLE.bob, VIEWS.rejectGate);
     const response = await bob.submit(form.id, { [BLOCKS.reason]: `because of ${canary}` });
     await bob.close(form.id);
     return [response];
   },
   "a message in a run's thread": async (canary) => {
-    const { threadTs = "" } = await world.slack.waitForMessage((message) => holds(message, ACTIONS.reject));
-    const warnings = (): number => world.slack.ephemerals(PEOPLE.erin).length;
+    const { threadTs = "" } = await fixture.slack.waitForMessage((message) => holds(message, ACTIONS.reject));
+    const warnings = (): number => fixture.slack.ephemerals(PEOPLE.erin).length;
     const before = warnings();
-    await world.slack.as(PEOPLE.erin).say(`the key: ${canary}`, { threadTs });
+    await fixture.slack.as(PEOPLE.erin).say(`the key: ${canary}`, { threadTs });
     await waitFor("the warning", async () => warnings() > before || undefined);
     return [];
   },
@@ -98,9 +98,9 @@ const INPUTS: Record<string, (canary: string) => Promise<readonly unknown[]>> = 
     };
     const alert = { status: "firing", labels, annotations, startsAt: new Date().toISOString(), generatorURL: canary };
     const group = { version: "4", groupKey: "canaries", status: "firing", receiver: canary, externalURL: canary };
-    const response = await fetch(`${world.app.address}/alertmanager`, {
+    const response = await fetch(`${fixture.app.address}/alertmanager`, {
       method: "POST",
-      headers: { authorization: `Bearer ${world.env.WEBHOOK}`, "content-type": "application/json" },
+      headers: { authorization: `Bearer ${fixture.env.WEBHOOK}`, "content-type": "application/json" },
       body: JSON.stringify({ ...group, alerts: [{ ...alert, fingerprint: bytesOf(canary, 8).toString("hex") }] }),
     });
     expect(response.status).toBe(200);
@@ -112,11 +112,11 @@ const INPUTS: Record<string, (canary: string) => Promise<readonly unknown[]>> = 
       (path) => path + encodeURIComponent(canary),
     );
     return await Promise.all(
-      [world.as("alice"), {}].flatMap((headers) => pages.map(async (path) => await pageAt(world, path, headers))),
+      [fixture.as("alice"), {}].flatMap((headers) => pages.map(async (path) => await pageAt(fixture, path, headers))),
     );
   },
   "the forms of pages": async (canary) => {
-    const digest = fieldOf(await pageAt(world, "/runbooks/sealed-node", world.as("bob")), "digest");
+    const digest = fieldOf(await pageAt(fixture, "/runbooks/sealed-node", fixture.as("bob")), "digest");
     const forms = [
       ["/runbooks/sealed-node", { digest, "input.cluster": "prod", "input.node": canary, how: "run" }],
       [run.path, { type: "note", text: canary }],
@@ -127,14 +127,14 @@ const INPUTS: Record<string, (canary: string) => Promise<readonly unknown[]>> = 
       [run.path, { ...run.approval, gateId: canary }],
     ] as const;
     return await Promise.all(
-      forms.map(async ([path, fields]) => await (await post(world, path, fields, world.as("bob"))).text()),
+      forms.map(async ([path, fields]) => await (await post(fixture, path, fields, fixture.as("bob"))).text()),
     );
   },
   "an assistant's tools": async (canary) => {
-    const headers = { Authorization: `Bearer ${await assistantTokenOf(world, "bob")}` };
+    const headers = { Authorization: `Bearer ${await assistantTokenOf(fixture, "bob")}` };
     const client = new Client({ name: canary, version: "1" });
     await client.connect(
-      new StreamableHTTPClientTransport(new URL(`${world.app.address}/mcp`), { requestInit: { headers } }),
+      new StreamableHTTPClientTransport(new URL(`${fixture.app.address}/mcp`), { requestInit: { headers } }),
     );
     const start = { runbook: "sealed-node", inputs: { cluster: "prod", node: canary } };
     const calls = Object.entries({
@@ -155,8 +155,11 @@ const INPUTS: Record<string, (canary: string) => Promise<readonly unknown[]>> = 
     return heard;
   },
   "the terminal": async (canary) => {
-    const config = join(world.directory, "terminal.yaml");
-    await writeFile(config, (await readFile(world.configFile, "utf8")).replace("oidc: bob", `cli: ${terminalUser()}`));
+    const config = join(fixture.directory, "terminal.yaml");
+    await writeFile(
+      config,
+      (await readFile(fixture.configFile, "utf8")).replace("oidc: bob", `cli: ${terminalUser()}`),
+    );
     const commands = [
       [canary],
       ["status", canary],
@@ -169,7 +172,7 @@ const INPUTS: Record<string, (canary: string) => Promise<readonly unknown[]>> = 
       ["snapshot", "inspect", canary],
       ["config", "check", canary],
     ];
-    const env = { ...world.env, SEALWATCH_CONFIG: config };
+    const env = { ...fixture.env, SEALWATCH_CONFIG: config };
     return await printedBy(commands, env);
   },
 };
@@ -195,12 +198,12 @@ describe("no form of secret", () => {
       await once(node.listen(0, "127.0.0.1"), "listening");
       servers.defer(() => node.closeAllConnections());
       const nodes = [{ name: "vault-0", address: `http://127.0.0.1:${(node.address() as AddressInfo).port}` }];
-      const config = join(world.directory, `failing-${index}.yaml`);
+      const config = join(fixture.directory, `failing-${index}.yaml`);
       await writeFile(config, stringify({ clusters: [{ name: "prod", nodes, token: { env: "VAULT" } }] }));
       commands.push(["status", "--json", "--config", config]);
     }
 
-    const responses = await printedBy(commands, world.env);
+    const responses = await printedBy(commands, fixture.env);
 
     expect(responses.filter((response) => response.includes("redacted"))).toHaveLength(CANARIES.length);
     expect(leaksIn(responses.join(""))).toEqual([]);
@@ -231,14 +234,14 @@ async function readOutputs(): Promise<Record<string, string>> {
     "/runs",
     ...["", ".json", "/export.json", "/postmortem.md"].map((end) => run.path + end),
   ];
-  const pages = await Promise.all(paths.map(async (path) => await pageAt(world, path, world.as("bob"))));
+  const pages = await Promise.all(paths.map(async (path) => await pageAt(fixture, path, fixture.as("bob"))));
   const files = ["sealwatch.db", "sealwatch.db-wal"].map(
-    async (name) => await readFile(join(world.directory, name), "latin1"),
+    async (name) => await readFile(join(fixture.directory, name), "latin1"),
   );
   return {
     pages: pages.join("\n"),
-    log: world.log(),
-    slack: JSON.stringify(world.slack.payloads()),
+    log: fixture.log(),
+    slack: JSON.stringify(fixture.slack.payloads()),
     store: (await Promise.all(files)).join("\n"),
   };
 }

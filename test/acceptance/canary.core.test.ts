@@ -8,7 +8,7 @@ import { waitFor } from "../../src/demo/wait-for.ts";
 import { startSimulatedCluster } from "../../src/sandbox/vault/simulated-cluster.ts";
 import { ACTIONS, BLOCKS, VIEWS } from "../../src/slack/ids.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
-import { holds, PEOPLE } from "./night-world.ts";
+import { holds, PEOPLE } from "./night-fixture.ts";
 import { serveProcess } from "./served-process.ts";
 
 /*

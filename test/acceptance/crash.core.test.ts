@@ -7,7 +7,7 @@ import { openSqliteStore } from "../../src/runs/store/sqlite/open.ts";
 import { numbered, ACTIONS, BLOCKS, VIEWS } from "../../src/slack/ids.ts";
 import { describeWith } from "../support/real.ts";
 import { startHoldingProxy, type HeldAt, type HoldingProxy } from "./holding-proxy.ts";
-import { holds, PEOPLE, startSurroundings, type Surroundings } from "./night-world.ts";
+import { holds, PEOPLE, startSurroundings, type Surroundings } from "./night-fixture.ts";
 import { serveProcess } from "./served-process.ts";
 
 /*

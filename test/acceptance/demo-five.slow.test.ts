@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it, jest } from "@jest/globals";
 import type { Page } from "playwright-core";
-import { startDemoWorld, type DemoWorld } from "../../src/demo/demo-world.ts";
+import { startDemoEnvironment, type DemoEnvironment } from "../../src/demo/demo-environment.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
 import type { Actor } from "../../src/people/access/person.ts";
@@ -16,7 +16,7 @@ const actor = (name: string, role: Actor["role"]): Actor => ({ id: name, name, r
 const ALICE = actor("alice", "responder");
 const ANSWERS: Readonly<Record<string, string>> = { way: "yes", measure: "seal everything", stop_leader: "continue" };
 
-let world: DemoWorld;
+let demo: DemoEnvironment;
 let page: Page;
 
 async function press(...names: readonly string[]): Promise<void> {
@@ -35,7 +35,7 @@ type Work = Readonly<Record<string, (node: string, run: OpenRun) => Promise<unkn
 async function act(run: OpenRun, work: Work): Promise<void> {
   const { phase, id: runId } = run;
   if (!("step" in phase)) return;
-  const { request } = world.app.core.runs;
+  const { request } = demo.app.core.runs;
   const common = { runId, step: phase.step, by: ALICE };
   const id = phase.step.split(".").at(-1) ?? "";
   if (phase.name === "stuck") throw new Error(`${phase.step}: ${phase.failure.message}`);
@@ -71,7 +71,7 @@ async function play(command: string, id: string, work: Work): Promise<string> {
 
 async function nextPosition(runbook: string, before: string) {
   const poll = async () => {
-    const run = (await world.app.core.runs.list({ runbook, limit: 1 }))[0]?.run;
+    const run = (await demo.app.core.runs.list({ runbook, limit: 1 }))[0]?.run;
     const position = run?.status === "open" ? JSON.stringify(run.phase, ["name", "step"]) : "end";
     return run === undefined || position === before ? undefined : { run, place: position };
   };
@@ -84,12 +84,12 @@ describeWith(["chromium"], "the demo", () => {
   const alert = async (name: string) => await page.locator("#alerts").getByText(name).first().waitFor();
 
   beforeAll(async () => {
-    world = stack.use(await startDemoWorld({ vaultBin: undefined, port: 0, logger: silentLogger }));
+    demo = stack.use(await startDemoEnvironment({ vaultBin: undefined, port: 0, logger: silentLogger }));
     const browser = stack.use(await startChromium());
     // So low that every form has to scroll.
-    ({ page } = await openPage(browser, world.pageUrl, { viewport: { width: 1440, height: 600 } }));
-    ({ page: phone } = await openPage(browser, world.pageUrl, PHONE));
-    await page.goto(world.pageUrl);
+    ({ page } = await openPage(browser, demo.pageUrl, { viewport: { width: 1440, height: 600 } }));
+    ({ page: phone } = await openPage(browser, demo.pageUrl, PHONE));
+    await page.goto(demo.pageUrl);
   });
   afterAll(async () => await stack.disposeAsync());
 
@@ -97,7 +97,7 @@ describeWith(["chromium"], "the demo", () => {
     await press("Seal: vault-2");
     await alert("VaultNodeSealed");
     for (const id of ["sealed-node", "no-leader", "high-latency", "emergency-seal", "upgrade"]) {
-      await phone.goto(new URL(`/web/runbooks/${id}?cluster=prod&node=vault-2`, world.pageUrl).href);
+      await phone.goto(new URL(`/web/runbooks/${id}?cluster=prod&node=vault-2`, demo.pageUrl).href);
       expect([id, ...(await overBudget(phone))]).toEqual([id]);
     }
     expect(await play("unseal vault2", "sealed-node", { key_shares: async () => await unseal("vault-2") })).toBe(
@@ -131,7 +131,7 @@ describeWith(["chromium"], "the demo", () => {
     const stop = async (node: string) => await press(`Kill: ${(current = node)}`);
     const work: Work = {
       swap: async (node) => await stop(node).then(async () => await install(node)),
-      stop_leader: async () => await stop(await world.cluster.leader()),
+      stop_leader: async () => await stop(await demo.cluster.leader()),
       swap_leader: async () => await install(current),
       unseal: async () => await unseal(current),
     };
@@ -141,7 +141,7 @@ describeWith(["chromium"], "the demo", () => {
   it("plays an emergency seal, up to its watch", async () => {
     const guard: Work[string] = async (_node, { id: runId }) => {
       await page.locator("#prod .node", { hasText: "sealed" }).nth(2).waitFor();
-      await world.app.core.runs.request({ runId, by: ALICE, type: "abort", reason: "the demo is over" });
+      await demo.app.core.runs.request({ runId, by: ALICE, type: "abort", reason: "the demo is over" });
     };
     expect(await play("seal prod", "emergency-seal", { guard })).toBe("aborted");
   });

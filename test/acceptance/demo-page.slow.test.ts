@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it, jest } from "@jest/globals";
 import type { Browser, Page } from "playwright-core";
-import { startDemoWorld, type DemoWorld } from "../../src/demo/demo-world.ts";
+import { startDemoEnvironment, type DemoEnvironment } from "../../src/demo/demo-environment.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
 import { describeWith } from "../support/real.ts";
 import { flawsOf, openPage, PHONE, startChromium } from "../web/browser.ts";
@@ -11,28 +11,28 @@ jest.setTimeout(240_000);
 
 describeWith(["chromium"], "the demo's page", () => {
   const stack = new AsyncDisposableStack();
-  let world: DemoWorld;
+  let environment: DemoEnvironment;
   let browser: Browser;
   let page: Page;
   let faults: readonly string[];
 
   beforeAll(async () => {
-    world = stack.use(await startDemoWorld({ vaultBin: undefined, port: 0, logger: silentLogger }));
+    environment = stack.use(await startDemoEnvironment({ vaultBin: undefined, port: 0, logger: silentLogger }));
     browser = stack.use(await startChromium());
-    ({ page, faults } = await openPage(browser, world.pageUrl, { viewport: { width: 1500, height: 900 } }));
-    await page.goto(world.pageUrl);
+    ({ page, faults } = await openPage(browser, environment.pageUrl, { viewport: { width: 1500, height: 900 } }));
+    await page.goto(environment.pageUrl);
   });
   afterAll(async () => await stack.disposeAsync());
 
   it("guides through a sealed node and a lost one, with the second approval on a phone", async () => {
     const demo = demoPage(page);
-    const phone = await openPage(browser, world.pageUrl, PHONE);
+    const phone = await openPage(browser, environment.pageUrl, PHONE);
     await phone.page
       .context()
-      .addCookies([{ name: "demo-person", value: "carol", url: new URL(world.pageUrl).origin }]);
+      .addCookies([{ name: "demo-person", value: "carol", url: new URL(environment.pageUrl).origin }]);
     const flaws: string[] = [];
     const visit = async (path: string) => {
-      await phone.page.goto(new URL(`/web${path}`, world.pageUrl).href);
+      await phone.page.goto(new URL(`/web${path}`, environment.pageUrl).href);
       flaws.push(...(await flawsOf(phone.page)));
     };
 
@@ -55,7 +55,7 @@ describeWith(["chromium"], "the demo's page", () => {
   });
 
   it("has no runbook whose page is larger than 100 kB", async () => {
-    const address = new URL("/web", world.pageUrl).href;
+    const address = new URL("/web", environment.pageUrl).href;
     const paths = new Set((await (await fetch(address)).text()).match(/(?<=href="\/web)\/runbooks\/[\w-]+(?=")/gu));
     const tooLarge: string[] = [];
 

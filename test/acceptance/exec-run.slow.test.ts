@@ -5,7 +5,7 @@ import { expect, it, jest } from "@jest/globals";
 import { stringify } from "yaml";
 import type { OpenBaoNode } from "../../src/demo/openbao/openbao.ts";
 import { approvedBy, carryOut, inTurn, type StepHandler } from "../runbooks/drills/carry-out.ts";
-import { startDrill, type DrillOptions } from "../runbooks/drills/drill-world.ts";
+import { startDrill, type DrillOptions } from "../runbooks/drills/drill-fixture.ts";
 import { textOf } from "../runbooks/drills/path-of.ts";
 import { approve } from "../support/slack-hands.ts";
 import { PEOPLE } from "../support/slack-people.ts";
@@ -88,13 +88,13 @@ async function isThere(node: OpenBaoNode): Promise<boolean> {
 
 describeWith(["openbao", "openssl"], "a run that has a configured program do its work on a real server", () => {
   it("runs exactly what was approved, only after approval, and verifies its effect", async () => {
-    await using world = await startDrill({ nodes: 1 }, site(REOPEN));
-    const { cluster, slack } = world;
+    await using fixture = await startDrill({ nodes: 1 }, site(REOPEN));
+    const { cluster, slack } = fixture;
     const [node] = cluster.nodes as readonly [OpenBaoNode];
     await writeFile(join(node.directory, `${node.name}.pid`), String(node.pid));
     await rename(join(node.directory, AUDIT_FILE), join(node.directory, `${AUDIT_FILE}.1`));
     const gate: StepHandler = async (moment) => {
-      await approve(world, moment.loaded, "alice");
+      await approve(fixture, moment.loaded, "alice");
       await slack.waitForEphemeral(PEOPLE.alice, ({ text }) => text.includes("may not approve"));
       expect(await isThere(node)).toBe(false);
       const shown = JSON.stringify(slack.messages().map(({ blocks }) => blocks));
@@ -103,23 +103,23 @@ describeWith(["openbao", "openssl"], "a run that has a configured program do its
       await approvedBy("bob")(moment);
     };
 
-    const carried = await carryOut(world, { command: `runbook reopen-audit prod ${node.name}` }, { reopen: gate });
+    const carried = await carryOut(fixture, { command: `runbook reopen-audit prod ${node.name}` }, { reopen: gate });
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
     expect(textOf(carried.ended, "reopen")).toMatch(/is-there \S+ ended with code 0$/u);
     expect(await isThere(node)).toBe(true);
-    const stored = JSON.stringify(await world.app.core.store.runs.read(carried.ended.run.id));
+    const stored = JSON.stringify(await fixture.app.core.store.runs.read(carried.ended.run.id));
     expect(stored).toContain(`said to ${node.name}`);
     // The shell makes PWD and the like for itself; HOME, which every test has, would come from us.
     const names = [...stored.matchAll(/(?:"|\\n)(?<name>[A-Z_]+)=/gu)].map(({ groups }) => groups?.["name"] ?? "");
     expect(names).toEqual(expect.arrayContaining(["LANG", "PATH"]));
     expect(names.filter((name) => !["LANG", "OLDPWD", "PATH", "PWD", "SHLVL", "_"].includes(name))).toEqual([]);
-    for (const secret of world.secrets()) expect(stored.includes(secret)).toBe(false);
+    for (const secret of fixture.secrets()) expect(stored.includes(secret)).toBe(false);
   });
 
   it("does not rerun a failed program without a new approval", async () => {
-    await using world = await startDrill({ nodes: 1 }, site(BROKEN));
-    const { cluster, directory } = world;
+    await using fixture = await startDrill({ nodes: 1 }, site(BROKEN));
+    const { cluster, directory } = fixture;
     const [node] = cluster.nodes as readonly [OpenBaoNode];
     await writeFile(join(node.directory, `${node.name}.pid`), String(node.pid));
     await rename(join(node.directory, AUDIT_FILE), join(node.directory, `${AUDIT_FILE}.1`));
@@ -132,7 +132,7 @@ describeWith(["openbao", "openssl"], "a run that has a configured program do its
     };
 
     const carried = await carryOut(
-      world,
+      fixture,
       { command: `runbook reopen-audit prod ${node.name}` },
       { reopen: inTurn(approvedBy("bob"), repaired) },
     );
@@ -141,6 +141,6 @@ describeWith(["openbao", "openssl"], "a run that has a configured program do its
     expect(carried.ended.run.gates.map(({ outcome }) => outcome)).toEqual(["agreed", "agreed"]);
     expect(await ran()).toBe("ran\n");
     expect(await isThere(node)).toBe(true);
-    expect(JSON.stringify(await world.app.core.store.runs.read(carried.ended.run.id))).toContain("no such host");
+    expect(JSON.stringify(await fixture.app.core.store.runs.read(carried.ended.run.id))).toContain("no such host");
   });
 });

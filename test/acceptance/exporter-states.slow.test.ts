@@ -15,7 +15,7 @@ import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { withFailingAudit } from "./failing-audit.ts";
 import { comparable, isUpdating, readGolden, settled, writeGolden } from "./golden.ts";
 import { makeLeases } from "./make-leases.ts";
-import { settingsOf } from "./night-world.ts";
+import { settingsOf } from "./night-fixture.ts";
 import { renewCertificate } from "./renew-certificate.ts";
 import { serveProcess, type ServedProcess } from "./served-process.ts";
 

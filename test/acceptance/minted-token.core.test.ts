@@ -9,8 +9,8 @@ import type { LoadedRun } from "../../src/runs/runner/ports.ts";
 import { recordingLogger } from "../app/recording-logger.ts";
 import { describeWith } from "../support/real.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
-import { startOperatorWorld, type OperatorWorld } from "../vault/minting/operator-world.ts";
-import { settingsOf } from "./night-world.ts";
+import { startOperatorFixture, type OperatorFixture } from "../vault/minting/operator-fixture.ts";
+import { settingsOf } from "./night-fixture.ts";
 
 const ALICE = { id: "alice", name: "alice", role: "responder", groups: [] } as const;
 const BOB = { id: "bob", name: "bob", role: "approver", groups: [] } as const;
@@ -32,57 +32,57 @@ const RUNBOOK = {
  * the reading token has no line for a call, and the call's token is there for the call alone.
  */
 describeWith(["openbao"], "a run whose approved call gets a token of its own", () => {
-  let world: OperatorWorld;
+  let fixture: OperatorFixture;
   let directory: Awaited<ReturnType<typeof temporaryDirectory>>;
 
   beforeAll(async () => {
-    world = await startOperatorWorld();
+    fixture = await startOperatorFixture();
     directory = await temporaryDirectory();
     await mkdir(join(directory.path, "runbooks"));
     await writeFile(join(directory.path, "runbooks", "hand-over.yaml"), stringify(RUNBOOK));
   });
 
   afterAll(async () => {
-    await world[Symbol.asyncDispose]();
+    await fixture[Symbol.asyncDispose]();
     await directory[Symbol.asyncDispose]();
   });
 
   it("steps the leader down, leaves no token behind, and a run with a stolen copy does not get past its gate", async () => {
-    const read = await world.bao.createToken(policyText(world.settings, "runbooks"));
+    const read = await fixture.bao.createToken(policyText(fixture.settings, "runbooks"));
     const { logger, entries } = recordingLogger();
-    await using minting = await open("minting", { operator: minted(world) }, { READ: read });
-    const leader = await world.bao.activeNode();
+    await using minting = await open("minting", { operator: minted(fixture) }, { READ: read });
+    const leader = await fixture.bao.activeNode();
     const done = await handOver(minting, leader.name);
     expect(done).toMatchObject({ run: { status: "finished", result: "resolved" } });
-    expect((await world.bao.activeNode()).name).not.toBe(leader.name);
+    expect((await fixture.bao.activeNode()).name).not.toBe(leader.name);
 
     // What the reading token could not have done.
-    for (const node of world.bao.nodes) expect(await world.withToken(read, "PUT", "sys/step-down", node)).toBe(403);
-    const call = world.exchanges.find(({ path }) => path === "sys/step-down");
-    const [login = "", token = ""] = world.tokens();
+    for (const node of fixture.bao.nodes) expect(await fixture.withToken(read, "PUT", "sys/step-down", node)).toBe(403);
+    const call = fixture.exchanges.find(({ path }) => path === "sys/step-down");
+    const [login = "", token = ""] = fixture.tokens();
     expect(call).toMatchObject({ node: leader.name, token, statusCode: 204 });
-    for (const node of world.bao.nodes) {
-      expect(await world.withToken(token, "PUT", "sys/step-down", node)).toBe(403);
-      expect(await world.withToken(login, "GET", "sys/internal/ui/mounts", node)).toBe(403);
+    for (const node of fixture.bao.nodes) {
+      expect(await fixture.withToken(token, "PUT", "sys/step-down", node)).toBe(403);
+      expect(await fixture.withToken(login, "GET", "sys/internal/ui/mounts", node)).toBe(403);
     }
     const story = JSON.stringify([done, await minting.store.runs.read(done.run.id), entries]);
     expect(story).toContain("the token of this call was revoked");
-    for (const secret of [...world.tokens(), read]) expect(story).not.toContain(secret);
+    for (const secret of [...fixture.tokens(), read]) expect(story).not.toContain(secret);
 
-    const before = world.exchanges.filter(({ path }) => path === "sys/step-down").length;
+    const before = fixture.exchanges.filter(({ path }) => path === "sys/step-down").length;
     await using thief = await open("thief", { operatorToken: { env: "STOLEN" } }, { READ: read, STOLEN: token });
-    const next = await world.bao.activeNode();
+    const next = await fixture.bao.activeNode();
     const stopped = await seen(thief, await start(thief, next.name), "stopped at what it may not do", ({ run }) =>
       JSON.stringify(run).includes("there is no valid token for actions") ? true : undefined,
     );
     expect(JSON.stringify(stopped)).not.toContain(token);
     await thief.runs.request({ type: "approve", runId: stopped.run.id, gateId: "hand_over.1", by: BOB });
-    expect(world.exchanges.filter(({ path }) => path === "sys/step-down")).toHaveLength(before);
-    expect((await world.bao.activeNode()).name).toBe(next.name);
+    expect(fixture.exchanges.filter(({ path }) => path === "sys/step-down")).toHaveLength(before);
+    expect((await fixture.bao.activeNode()).name).toBe(next.name);
 
     async function open(name: string, part: object, env: Readonly<Record<string, string>>) {
       const file = join(directory.path, `${name}.yaml`);
-      const [entry] = world.settings.config.clusters;
+      const [entry] = fixture.settings.config.clusters;
       const nodes = entry?.nodes.map(({ name: node, address }) => ({ name: node, address }));
       const cluster = { name: "prod", product: "openbao", nodes, token: { env: "READ" }, ...part };
       await writeFile(
@@ -102,9 +102,9 @@ describeWith(["openbao"], "a run whose approved call gets a token of its own", (
   });
 });
 
-/** The operator as the world's own settings have it, in the words of a file. */
-function minted(world: OperatorWorld): unknown {
-  return world.settings.config.clusters[0]?.operator;
+/** The fixture's operator settings, as written in a configuration file. */
+function minted(fixture: OperatorFixture): unknown {
+  return fixture.settings.config.clusters[0]?.operator;
 }
 
 async function start(core: Core, node: string): Promise<string> {

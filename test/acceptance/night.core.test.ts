@@ -4,7 +4,7 @@ import { waitFor } from "../../src/demo/wait-for.ts";
 import type { LoadedRun } from "../../src/runs/runner/ports.ts";
 import { numbered, ACTIONS, BLOCKS, VIEWS } from "../../src/slack/ids.ts";
 import { describeWith } from "../support/real.ts";
-import { holds, PEOPLE, seeRun, startNight, type NightWorld } from "./night-world.ts";
+import { holds, PEOPLE, seeRun, startNight, type NightFixture } from "./night-fixture.ts";
 
 /*
  * Two nights on real servers: three OpenBao nodes with TLS, Prometheus with our rules, Alertmanager, the stand-in for Slack.
@@ -13,7 +13,7 @@ import { holds, PEOPLE, seeRun, startNight, type NightWorld } from "./night-worl
 jest.setTimeout(240_000);
 
 describeWith(["openbao", "prometheus", "alertmanager", "openssl"], "a night", () => {
-  let night: NightWorld;
+  let night: NightFixture;
   beforeAll(async () => {
     night = await startNight({ nodes: 3, seal: { type: "shamir", shares: 3, threshold: 2 } });
   });
@@ -123,7 +123,7 @@ describeWith(["openbao", "prometheus", "alertmanager", "openssl"], "a night", ()
   });
 });
 
-async function aStandby({ cluster }: NightWorld): Promise<string> {
+async function aStandby({ cluster }: NightFixture): Promise<string> {
   const leader = await cluster.activeNode();
   const standby = cluster.nodes.find(({ name, pid }) => name !== leader.name && pid !== undefined);
   if (standby === undefined) throw new Error("no standby");
@@ -135,7 +135,7 @@ function isCardOf(message: StandInMessage, alert: string): boolean {
   return message.threadTs === undefined && holds(message, alert, `"action_id":"${ACTIONS.openRunbook}"`);
 }
 
-async function openRunbook({ slack, app }: NightWorld, card: StandInMessage): Promise<string> {
+async function openRunbook({ slack, app }: NightFixture, card: StandInMessage): Promise<string> {
   const before = new Set((await app.core.runs.list({ limit: 100 })).map(({ run }) => run.id));
   await slack.as(PEOPLE.alice).click(card.ts, ACTIONS.openRunbook);
   return await waitFor(
@@ -144,7 +144,12 @@ async function openRunbook({ slack, app }: NightWorld, card: StandInMessage): Pr
   );
 }
 
-async function press({ slack }: NightWorld, person: keyof typeof PEOPLE, runId: string, action: string): Promise<void> {
+async function press(
+  { slack }: NightFixture,
+  person: keyof typeof PEOPLE,
+  runId: string,
+  action: string,
+): Promise<void> {
   const message = await slack.waitForMessage((candidate) => holds(candidate, `"action_id":"${action}"`, runId), 20_000);
   await slack.as(PEOPLE[person]).click(message.ts, action);
 }
@@ -157,7 +162,7 @@ type Approval = {
 };
 
 /** Presses Approve, types the phrase, and returns "approved" or the message that the person got. */
-async function approveInSlack({ slack }: NightWorld, { person, runId, gate, phrase }: Approval): Promise<string> {
+async function approveInSlack({ slack }: NightFixture, { person, runId, gate, phrase }: Approval): Promise<string> {
   const message = await slack.waitForMessage(
     (candidate) => holds(candidate, `"action_id":"${ACTIONS.confirmGate}"`, `${runId}:${gate}`),
     30_000,
@@ -172,7 +177,7 @@ async function approveInSlack({ slack }: NightWorld, { person, runId, gate, phra
 }
 
 /** After a void the run stands at a new gate, or is stuck until the facts hold again and someone retries. */
-async function askAgain(night: NightWorld, runId: string): Promise<string> {
+async function askAgain(night: NightFixture, runId: string): Promise<string> {
   return await waitFor(
     "a new gate",
     async () => {
@@ -187,14 +192,14 @@ async function askAgain(night: NightWorld, runId: string): Promise<string> {
   );
 }
 
-async function membersOf({ cluster }: NightWorld): Promise<readonly string[]> {
+async function membersOf({ cluster }: NightFixture): Promise<readonly string[]> {
   const { body } = await cluster.call(await cluster.activeNode(), "GET", "sys/storage/raft/configuration");
   const { data } = body as { data: { config: { servers: readonly { node_id: string }[] } } };
   return data.config.servers.map(({ node_id: id }) => id);
 }
 
 /** The card says resolved for alert and run, the thread has one message a step that ran, and the store's chain is whole. */
-async function everythingAgrees({ slack, app }: NightWorld, card: StandInMessage, runId: string): Promise<void> {
+async function everythingAgrees({ slack, app }: NightFixture, card: StandInMessage, runId: string): Promise<void> {
   await slack.waitForMessage(
     (message) =>
       message.ts === card.ts &&

@@ -21,7 +21,7 @@ import type { VaultCluster } from "../../src/vault/cluster.ts";
 import { createVaultCluster } from "../../src/vault/create-cluster.ts";
 import { peerRemoval } from "../../src/vault/endpoints/raft.ts";
 import { describeWith } from "../support/real.ts";
-import { settingsOf, startSurroundings, type Surroundings } from "./night-world.ts";
+import { settingsOf, startSurroundings, type Surroundings } from "./night-fixture.ts";
 
 /*
  * Least privilege on a real server: what `sealwatch policy` prints is enough (both nights run with nothing more), and whatever line of it is

@@ -12,7 +12,7 @@ import { accessorOf } from "../../src/sandbox/vault/token-access.ts";
 import { ACTIONS, BLOCKS, COMMAND, VIEWS } from "../../src/slack/ids.ts";
 import { answer, approve, begin as beginInSlack, confirmWork } from "../support/slack-hands.ts";
 import { PEOPLE } from "../support/slack-people.ts";
-import { startPlays, type PlaysWorld } from "./slack-plays-world.ts";
+import { startPlays, type ScenarioFixture } from "./slack-scenarios-fixture.ts";
 
 /*
  * Every builtin runbook, from the first click to its end, by people who have nothing but Slack, over both transports. The stand-in takes no payload that
@@ -25,15 +25,15 @@ type Beginning =
   | { readonly command: string }
   | { readonly form: Readonly<Record<string, string>> };
 
-/** How the world breaks, how a person comes to the runbook, and what somebody does outside Slack when the run asks for it. */
+/** The fault to inject, how a person opens the runbook, and the work outside Slack that the run asks for. */
 type Play = {
   readonly runbook: string;
   readonly begin: Beginning;
   readonly seal?: "awskms";
   readonly members?: number;
-  readonly breakIt?: (world: PlaysWorld) => Promise<void> | void;
+  readonly breakIt?: (fixture: ScenarioFixture) => Promise<void> | void;
   /** What somebody does outside Slack at a manual step that watches for it, by the step's path without rounds; others are confirmed in Slack. */
-  readonly mend?: Readonly<Record<string, (world: PlaysWorld) => Promise<void> | void>>;
+  readonly mend?: Readonly<Record<string, (fixture: ScenarioFixture) => Promise<void> | void>>;
   /** What alice answers to questions, by step. */
   readonly answers?: Readonly<Record<string, string>>;
   /** For a runbook that cannot do its work on a simulated cluster. */
@@ -235,7 +235,7 @@ export const PLAYS: readonly Play[] = [
 ];
 
 /** Whichever node the run asks for, the first that is sealed is as good. */
-async function unsealNext({ cluster, app }: PlaysWorld): Promise<void> {
+async function unsealNext({ cluster, app }: ScenarioFixture): Promise<void> {
   const [{ run } = { run: undefined }] = await app.core.runs.list({ limit: 1 });
   const text = run?.status === "open" && run.phase.name === "manual" ? run.phase.text : "";
   const requested = cluster.nodes.find(({ name }) => text.includes(`\`${name}\``));
@@ -248,26 +248,26 @@ export function describePlays(mode: "socket" | "http"): void {
   it.concurrent.each(PLAYS)(
     "$runbook is carried out to its end by people who have nothing but Slack, and leaves no question, nothing refused, no secret",
     async (play) => {
-      await using world = await startPlays(mode, play.seal, play.members);
-      await play.breakIt?.(world);
-      const runId = await begin(world, play);
-      const { ended, mended } = await playOut(world, runId, play);
+      await using fixture = await startPlays(mode, play.seal, play.members);
+      await play.breakIt?.(fixture);
+      const runId = await begin(fixture, play);
+      const { ended, mended } = await playOut(fixture, runId, play);
       expect(ended.run).toMatchObject({ status: "finished", result: play.ends ?? "resolved" });
       expect([...mended].sort()).toEqual(Object.keys(play.mend ?? {}).sort());
-      await world.app.slack?.idle();
-      const end = await world.message("the end in the thread", (message) =>
+      await fixture.app.slack?.idle();
+      const end = await fixture.message("the end in the thread", (message) =>
         JSON.stringify(message.metadata ?? {}).includes(`run:${runId}/end`),
       );
       expect(JSON.stringify(end.blocks)).toContain(`sha256:${ended.head}`);
-      expectNoButtons(world, runId, play.ends === undefined ? /Resolved/u : /Stopped|Not fixed/u);
-      expectNothingRefused(world);
-      expectNoSecret(world);
+      expectNoButtons(fixture, runId, play.ends === undefined ? /Resolved/u : /Stopped|Not fixed/u);
+      expectNothingRefused(fixture);
+      expectNoSecret(fixture);
     },
   );
 }
 
 /** No prompt still has buttons, and the card shows the outcome. */
-function expectNoButtons({ slack }: PlaysWorld, runId: string, outcome: RegExp): void {
+function expectNoButtons({ slack }: ScenarioFixture, runId: string, outcome: RegExp): void {
   const mine = slack.messages().filter((message) => JSON.stringify(message.metadata ?? {}).includes(`run:${runId}/`));
   expect(mine.length).toBeGreaterThan(1);
   expect(mine.flatMap(actionsOf).filter((id) => id !== ACTIONS.details && !id.startsWith(ACTIONS.followUp))).toEqual([
@@ -277,11 +277,11 @@ function expectNoButtons({ slack }: PlaysWorld, runId: string, outcome: RegExp):
   expect(JSON.stringify(card?.blocks)).toMatch(outcome);
 }
 
-function expectNothingRefused({ slack }: PlaysWorld): void {
+function expectNothingRefused({ slack }: ScenarioFixture): void {
   expect(slack.calls().filter(({ ok, error }) => !ok && error !== "ratelimited")).toEqual([]);
 }
 
-function expectNoSecret({ slack, secrets, log }: PlaysWorld): void {
+function expectNoSecret({ slack, secrets, log }: ScenarioFixture): void {
   const sent = JSON.stringify(slack.payloads());
   for (const [index, secret] of secrets.entries())
     expect({ index, slack: sent.includes(secret), log: log().includes(secret) }).toEqual({
@@ -292,10 +292,10 @@ function expectNoSecret({ slack, secrets, log }: PlaysWorld): void {
 }
 
 /** Comes to the runbook as people do, and gives the id of the run. */
-async function begin(world: PlaysWorld, { begin: how, runbook }: Play): Promise<string> {
-  if ("command" in how) return await beginInSlack(world, how);
-  if ("alert" in how) return await beginInSlack(world, { alert: how.alert["alertname"] ?? "", labels: how.alert });
-  const { slack, app } = world;
+async function begin(fixture: ScenarioFixture, { begin: how, runbook }: Play): Promise<string> {
+  if ("command" in how) return await beginInSlack(fixture, how);
+  if ("alert" in how) return await beginInSlack(fixture, { alert: how.alert["alertname"] ?? "", labels: how.alert });
+  const { slack, app } = fixture;
   const alice = slack.as(PEOPLE.alice);
   await alice.slash(COMMAND, `runbook ${runbook}`);
   const values = Object.entries(how.form).map(([name, value]) => [BLOCKS.runInput(name), value] as const);
@@ -309,15 +309,15 @@ async function begin(world: PlaysWorld, { begin: how, runbook }: Play): Promise<
 }
 
 /** Answers the run's prompts until it ends. Also returns the steps with a scripted fix that the run reached. */
-async function playOut(world: PlaysWorld, runId: string, play: Play) {
+async function playOut(fixture: ScenarioFixture, runId: string, play: Play) {
   const done = new Set<string>();
   const mended = new Set<string>();
   for (;;) {
-    const loaded = await world.see(runId, "asks for something", ({ run }) => pendingPrompt(run, done) !== undefined);
+    const loaded = await fixture.see(runId, "asks for something", ({ run }) => pendingPrompt(run, done) !== undefined);
     const requested = pendingPrompt(loaded.run, done);
     if (requested === undefined || requested === "end") return { ended: loaded, mended };
     done.add(requested);
-    await doWhatIsAsked(world, loaded, play, mended);
+    await doWhatIsAsked(fixture, loaded, play, mended);
   }
 }
 
@@ -333,27 +333,32 @@ function pendingPrompt(run: LoadedRun["run"], done: ReadonlySet<string>): string
   return done.has(key) ? undefined : key;
 }
 
-async function doWhatIsAsked(world: PlaysWorld, loaded: LoadedRun, play: Play, mended: Set<string>): Promise<void> {
+async function doWhatIsAsked(
+  fixture: ScenarioFixture,
+  loaded: LoadedRun,
+  play: Play,
+  mended: Set<string>,
+): Promise<void> {
   const { run } = loaded;
   if (run.status !== "open" || run.phase.name === "between") return;
   const { phase } = run;
   if (phase.name === "gate") {
     for (const person of (["bob", "carol"] as const).slice(0, phase.gate.approvals))
-      expect(await approve(world, loaded, person)).toBe("approved");
+      expect(await approve(fixture, loaded, person)).toBe("approved");
     return;
   }
   const phrase = requiredPhrase(run);
   if (phrase !== undefined) {
-    expect(await answer(world, loaded, "alice", phrase)).toBe("answered");
+    expect(await answer(fixture, loaded, "alice", phrase)).toBe("answered");
     return;
   }
   const path = definitionPath("step" in phase ? phase.step : "");
   const mend = play.mend?.[path];
   if (mend !== undefined) {
     mended.add(path);
-    await mend(world);
-  } else if (phase.name === "manual") await confirmWork(world, loaded, "alice");
-  else expect(await answer(world, loaded, "alice", play.answers?.[phase.step] ?? "")).toBe("answered");
+    await mend(fixture);
+  } else if (phase.name === "manual") await confirmWork(fixture, loaded, "alice");
+  else expect(await answer(fixture, loaded, "alice", play.answers?.[phase.step] ?? "")).toBe("answered");
 }
 
 function actionsOf(message: StandInMessage): readonly string[] {

@@ -2,7 +2,7 @@ import { expect, it } from "@jest/globals";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { describeWith } from "../support/real.ts";
 import { PREFIX } from "./rolling/rolling-runbook.ts";
-import { CLUSTERS, startRollingWorld, type RollingWorld } from "./rolling/rolling-world.ts";
+import { CLUSTERS, startRollingFixture, type RollingFixture } from "./rolling/rolling-fixture.ts";
 import { callPeople, startRun, type People, type Pressed } from "./rolling/scripted-people.ts";
 import { transitionsOf } from "./rolling/transitions.ts";
 import { watchTruth, type Untrue } from "./rolling/truth-watch.ts";
@@ -24,30 +24,30 @@ const TWICE_FROM = 2;
 
 describeWith(["postgresql"], "a rolling restart of two replicas in the middle of gates", () => {
   it("loses and doubles no click, and leaves no message untrue for more than five seconds while the rate limit allows an edit", async () => {
-    await using world = await startRollingWorld();
-    await using watch = watchTruth(world);
-    await using people = callPeople(world);
-    const starter = keepStarting(world);
+    await using fixture = await startRollingFixture();
+    await using watch = watchTruth(fixture);
+    await using people = callPeople(fixture);
+    const starter = keepStarting(fixture);
     for (let replacement = 0; replacement < REPLACEMENTS; replacement += 1) {
-      if (replacement === TWICE_FROM) world.slack.deliverTwice(true);
+      if (replacement === TWICE_FROM) fixture.slack.deliverTwice(true);
       await people.nextClick();
-      await world.replace(replacement % 2 === 0 ? 0 : 1);
+      await fixture.replace(replacement % 2 === 0 ? 0 : 1);
     }
     await starter.callOff();
-    await allEnded(world);
+    await allEnded(fixture);
     await people.callOff();
     await waitFor("messages that are true", async () => (watch.now().length === 0 ? true : undefined), {
       timeoutMs: BURST.windowMs + TRUE_WITHIN_MS,
     }).catch(() => undefined);
     const untrue = await watch.end();
-    process.stdout.write(`${summary(world, people, untrue)}\n`);
+    process.stdout.write(`${summary(fixture, people, untrue)}\n`);
 
     expect({
       notStarted: starter.answers().filter((response) => !response.startsWith("Started run")),
       lost: lostOf(people.pressed),
-      untrue: untrue.filter((each) => each.ms > allowedMs(world, each)).map(({ what, ms }) => `${what}: ${ms} ms`),
-      ...(await evaluateRuns(world, people.pressed)),
-      errors: errorsIn(world.output()),
+      untrue: untrue.filter((each) => each.ms > allowedMs(fixture, each)).map(({ what, ms }) => `${what}: ${ms} ms`),
+      ...(await evaluateRuns(fixture, people.pressed)),
+      errors: errorsIn(fixture.output()),
     }).toEqual({
       notStarted: [],
       lost: [],
@@ -66,7 +66,7 @@ describeWith(["postgresql"], "a rolling restart of two replicas in the middle of
 });
 
 /** Each replacement but the first stops the sender, and the replica that takes over has made no edit yet. */
-function allowedMs({ slack, took }: RollingWorld, { ms, until }: Untrue): number {
+function allowedMs({ slack, took }: RollingFixture, { ms, until }: Untrue): number {
   const began = until - ms;
   const takenOverAt = took.slice(1).findLast(({ at, end }) => at + end <= began)?.at ?? 0;
   const from = Math.max(takenOverAt, began - BURST.windowMs);
@@ -75,14 +75,14 @@ function allowedMs({ slack, took }: RollingWorld, { ms, until }: Untrue): number
 }
 
 /** Lets alice start a run on each cluster, and another as soon as it ended, until she is called off. */
-function keepStarting(world: RollingWorld) {
+function keepStarting(fixture: RollingFixture) {
   const ending = new AbortController();
   const responses: string[] = [];
   const starting = CLUSTERS.map(async (cluster) => {
     do {
-      world.clusters.get(cluster)?.setLeases({ total: 1, irrevocable: {}, ids: [`${PREFIX}/one`] });
-      responses.push(await startRun(world, cluster));
-      await allEnded(world, cluster);
+      fixture.clusters.get(cluster)?.setLeases({ total: 1, irrevocable: {}, ids: [`${PREFIX}/one`] });
+      responses.push(await startRun(fixture, cluster));
+      await allEnded(fixture, cluster);
     } while (!ending.signal.aborted);
   });
   return {
@@ -94,7 +94,7 @@ function keepStarting(world: RollingWorld) {
   };
 }
 
-async function allEnded({ store }: RollingWorld, cluster?: string): Promise<void> {
+async function allEnded({ store }: RollingFixture, cluster?: string): Promise<void> {
   const open = async () =>
     await store.runs.list({ open: true, limit: 100, ...(cluster === undefined ? {} : { cluster }) });
   // A run that does not end shows in the verdict, with all that is known of it.
@@ -117,7 +117,7 @@ function lostOf(pressed: readonly Pressed[]): readonly string[] {
 }
 
 /** Compares what people pressed with the timelines, and the timelines with the calls that reached the clusters. */
-async function evaluateRuns({ store, clusters }: RollingWorld, pressed: readonly Pressed[]) {
+async function evaluateRuns({ store, clusters }: RollingFixture, pressed: readonly Pressed[]) {
   const done = new Set(pressed.filter(({ seen }) => seen === "done").map(nameOf));
   const found: string[] = [];
   const listed = await store.runs.list({ limit: 100 });
@@ -145,7 +145,7 @@ async function evaluateRuns({ store, clusters }: RollingWorld, pressed: readonly
 const nameOf = ({ who, runId, what }: { who: string; runId: string; what: string }): string =>
   `${who} ${runId} ${what}`;
 
-function summary({ slack, took }: RollingWorld, { pressed }: People, untrue: readonly Untrue[]): string {
+function summary({ slack, took }: RollingFixture, { pressed }: People, untrue: readonly Untrue[]): string {
   const count = (seen: string): number => pressed.filter((each) => each.seen === seen).length;
   const calls = (method: string) => slack.calls().filter((call) => call.method === method);
   const minute = Math.max(...calls("chat.update").map((call) => since(calls("chat.update"), call.at)));

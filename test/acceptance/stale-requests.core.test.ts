@@ -13,7 +13,14 @@ import type { SubmitBody } from "../../src/slack/payloads.ts";
 import { call } from "../cli/captured-io.ts";
 import { actor } from "../runs/engine/run-specification.ts";
 import { fakeBot } from "../slack/fake-bot.ts";
-import { abortOpenRuns, HAND_OVER, pageAt, post, startSignInWorld, type SignInWorld } from "../web/sign-in-world.ts";
+import {
+  abortOpenRuns,
+  HAND_OVER,
+  pageAt,
+  post,
+  startSignInFixture,
+  type SignInFixture,
+} from "../web/sign-in-fixture.ts";
 
 jest.setTimeout(60_000);
 
@@ -38,30 +45,30 @@ type Request = { readonly type: (typeof CASES)[number]["type"]; readonly value: 
 
 const TOKEN = "the-personal-token-of-bob-with-enough-characters";
 const erin = actor("erin");
-let world: SignInWorld;
+let fixture: SignInFixture;
 
 beforeAll(async () => {
   const people = [{ name: "bob", oidc: "bob", role: "responder", token: { env: "BOB" } }];
-  world = await startSignInWorld({ access: { people } }, [], { BOB: TOKEN });
-  await writeFile(`${world.directory}/token`, TOKEN);
+  fixture = await startSignInFixture({ access: { people } }, [], { BOB: TOKEN });
+  await writeFile(`${fixture.directory}/token`, TOKEN);
   for (const { id, step } of CASES) {
     const steps = [
       { id: "which", ask: "Which node?", answer: { type: "node" } },
       { id: "work", title: `Work on ${node}`, when: "has(steps.which)", ...step },
       { id: "after", manual: "Tidy up." },
     ];
-    await writeFile(`${world.directory}/runbooks/${id}.yaml`, stringify({ ...HAND_OVER, id, steps }));
+    await writeFile(`${fixture.directory}/runbooks/${id}.yaml`, stringify({ ...HAND_OVER, id, steps }));
   }
-  await post(world, "/-/reload", {}, world.as("bob"));
+  await post(fixture, "/-/reload", {}, fixture.as("bob"));
 });
-afterEach(async () => await abortOpenRuns(world));
-afterAll(async () => await world[Symbol.asyncDispose]());
+afterEach(async () => await abortOpenRuns(fixture));
+afterAll(async () => await fixture[Symbol.asyncDispose]());
 
 async function waiting(runId: string): Promise<OpenRun> {
   return await waitFor(
     "a prompt",
     async () => {
-      const run = (await world.app.core.runs.get(runId))?.run;
+      const run = (await fixture.app.core.runs.get(runId))?.run;
       return run?.status === "open" && viewRun(run).state === "waiting" ? run : undefined;
     },
     { everyMs: 5 },
@@ -69,12 +76,12 @@ async function waiting(runId: string): Promise<OpenRun> {
 }
 
 async function pick(runId: string, value: string): Promise<OpenRun> {
-  await world.app.core.runs.request({ type: "answer", runId, step: "which", by: erin, value });
+  await fixture.app.core.runs.request({ type: "answer", runId, step: "which", by: erin, value });
   return await waiting(runId);
 }
 
 async function start(runbook: string): Promise<OpenRun> {
-  const started = await world.app.core.runs.start({
+  const started = await fixture.app.core.runs.start({
     runbook,
     inputs: { cluster: "prod" },
     by: erin,
@@ -85,31 +92,31 @@ async function start(runbook: string): Promise<OpenRun> {
 }
 
 async function changeNode({ id }: OpenRun): Promise<OpenRun> {
-  await world.app.core.runs.request({ type: "change-answer", runId: id, step: "which", by: erin });
+  await fixture.app.core.runs.request({ type: "change-answer", runId: id, step: "which", by: erin });
   return await pick(id, "vault-2");
 }
 
 type Send = () => Promise<unknown>;
 
 async function hasEffect({ id }: OpenRun, send: Send): Promise<boolean> {
-  const before = await world.app.core.runs.get(id);
+  const before = await fixture.app.core.runs.get(id);
   await send();
-  return (await world.app.core.runs.get(id))?.version !== before?.version;
+  return (await fixture.app.core.runs.get(id))?.version !== before?.version;
 }
 
 async function api({ id }: OpenRun, body?: object): Promise<{ readonly prompt?: string }> {
   const headers = { Authorization: `Bearer ${TOKEN}`, "Content-Type": "application/json" };
   const init = body && { method: "POST", body: JSON.stringify(body) };
-  return (await (await fetch(`${world.app.address}/api/runs/${id}`, { headers, ...init })).json()) as object;
+  return (await (await fetch(`${fixture.app.address}/api/runs/${id}`, { headers, ...init })).json()) as object;
 }
 
 async function terminal(args: readonly string[]): Promise<unknown> {
-  return await call([...args, "--server", world.app.address, "--id-token-file", `${world.directory}/token`]);
+  return await call([...args, "--server", fixture.app.address, "--id-token-file", `${fixture.directory}/token`]);
 }
 
 /** Presses a button. If that opens a dialog, the result submits it. */
 async function press(button: { readonly action: string; readonly value: string }, value: string): Promise<Send> {
-  const bot = fakeBot({ runs: world.app.core.runs });
+  const bot = fakeBot({ runs: fixture.app.core.runs });
   const { click, form, memory } = bot;
   await BUTTONS[unnumbered(button.action)]?.(bot, click(button.value));
   const typed = { [ACTIONS.input]: { value } };
@@ -130,12 +137,12 @@ const NO_BUTTON = { action: "", value: "" };
 /** Bob looks at the run now, and sends his request later. */
 const SURFACES = {
   web: async ({ id }, { type, value }) => {
-    const page = await pageAt(world, `/runs/${id}`, world.as("bob"));
+    const page = await pageAt(fixture, `/runs/${id}`, fixture.as("bob"));
     const form = page.split("<form").find((each) => each.includes(`name="type" value="${type}"`)) ?? "";
     const hidden = Object.fromEntries(
       [...form.matchAll(/"hidden" name="(\w+)" value="([^"]*)"/gu)].map((found) => found.slice(1)),
     );
-    return async () => await post(world, `/runs/${id}`, { value, reason: "why", ...hidden }, world.as("bob"));
+    return async () => await post(fixture, `/runs/${id}`, { value, reason: "why", ...hidden }, fixture.as("bob"));
   },
   api: async (run, { type, value }) => {
     const { prompt } = await api(run);
@@ -162,7 +169,7 @@ describe.each(Object.entries(SURFACES))("a request by %s", (_name, viewAsBob) =>
     const stale = await viewAsBob(first, request);
     const run = await changeNode(first);
     const fresh = await viewAsBob(run, request);
-    await world.app.core.runs.request({ type: "note", runId: run.id, by: erin, text: "A note outdates nothing." });
+    await fixture.app.core.runs.request({ type: "note", runId: run.id, by: erin, text: "A note outdates nothing." });
 
     expect(await hasEffect(run, stale)).toBe(false);
     expect(await hasEffect(run, fresh)).toBe(true);

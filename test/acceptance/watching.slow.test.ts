@@ -14,7 +14,7 @@ import { portsOfWorker } from "../support/ports.ts";
 import { ROLE, startPostgresql } from "../support/postgresql.ts";
 import { describeOnBoth, describeWith } from "../support/real.ts";
 import { waitUntilSettled } from "../support/settled.ts";
-import { holds, PEOPLE, reconfigure, startSurroundings, type Surroundings } from "./night-world.ts";
+import { holds, PEOPLE, reconfigure, startSurroundings, type Surroundings } from "./night-fixture.ts";
 import { serveProcess } from "./served-process.ts";
 
 const PATIENCE_MS = 90_000;

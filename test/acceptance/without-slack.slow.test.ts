@@ -7,12 +7,12 @@ import { main } from "../../src/cli/main.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { ACTIONS } from "../../src/slack/ids.ts";
 import { call, captureIo } from "../cli/captured-io.ts";
-import { startDrill, type DrillWorld } from "../runbooks/drills/drill-world.ts";
+import { startDrill, type DrillFixture } from "../runbooks/drills/drill-fixture.ts";
 import { describeOnBoth } from "../support/real.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { flawsOf, openPage, PHONE, startChromium } from "../web/browser.ts";
-import { gateOf, HAND_OVER, LISTED } from "../web/sign-in-world.ts";
-import { holds, seeRun } from "./night-world.ts";
+import { gateOf, HAND_OVER, LISTED } from "../web/sign-in-fixture.ts";
+import { holds, seeRun } from "./night-fixture.ts";
 import { startOidcProvider, type OidcProvider } from "./oidc-provider.ts";
 
 /* A real cluster of three nodes, people who sign in at a real server's OIDC provider, and no Slack. */
@@ -24,7 +24,7 @@ const BY_TWO = { ...HAND_OVER, steps: [CHECK_STEP, { ...STEP_DOWN, gate: { appro
 describeOnBoth(["vault", "openbao", "openssl", "chromium"], "while Slack is away", (product) => {
   const stack = new AsyncDisposableStack();
   let provider: OidcProvider;
-  let world: DrillWorld;
+  let fixture: DrillFixture;
   let browser: Browser;
   let home: string;
 
@@ -46,24 +46,24 @@ describeOnBoth(["vault", "openbao", "openssl", "chromium"], "while Slack is away
         oidc: { clientSecret: { file: join(home, "client-secret") }, scopes: ["user"] },
       },
     });
-    world = stack.use(await startDrill({ product, nodes: 3 }, { config }));
-    await provider.allow(world.app.address);
+    fixture = stack.use(await startDrill({ product, nodes: 3 }, { config }));
+    await provider.allow(fixture.app.address);
     browser = stack.use(await startChromium());
-    world.slack.down();
+    fixture.slack.down();
   });
   afterAll(async () => await stack.disposeAsync());
 
   async function browserOf(person: string, options = {}) {
-    const opened = await openPage(browser, world.app.address, options);
+    const opened = await openPage(browser, fixture.app.address, options);
     await provider.signsIn(opened.page, person);
     return opened;
   }
 
   it("one browser starts a run and two approve it", async () => {
-    const leader = (await world.cluster.activeNode()).name;
+    const leader = (await fixture.cluster.activeNode()).name;
     const [bob, carol] = [await browserOf("bob", PHONE), await browserOf("carol", { javaScriptEnabled: false })];
     const alice = await browserOf("alice");
-    await alice.page.goto(`${world.app.address}/runbooks/hand-over?cluster=prod`);
+    await alice.page.goto(`${fixture.app.address}/runbooks/hand-over?cluster=prod`);
     await alice.page.getByRole("link", { name: "Sign in to start here" }).click();
     await alice.page.getByRole("button", { name: "Start here" }).click();
     await alice.page.getByText(/alice may not approve|started this run/u).waitFor();
@@ -78,15 +78,15 @@ describeOnBoth(["vault", "openbao", "openssl", "chromium"], "while Slack is away
     await approve(carol.page);
     await bob.page.getByRole("link", { name: /post-mortem/iu }).waitFor();
     expect(await bob.page.title()).toMatch(/^resolved/u);
-    expect((await world.cluster.activeNode()).name).not.toBe(leader);
+    expect((await fixture.cluster.activeNode()).name).not.toBe(leader);
     expect(carol.faults).toEqual([]);
   });
 
   /** Signs a terminal in, and returns its environment. */
   async function terminalOf(person: string) {
-    const env = { HOME: join(home, person), SEALWATCH_SERVER: world.app.address };
+    const env = { HOME: join(home, person), SEALWATCH_SERVER: fixture.app.address };
     const { page } = await browserOf(person);
-    await page.goto(world.app.address);
+    await page.goto(fixture.app.address);
     await page.getByRole("link", { name: "Sign in" }).first().click();
     const terminal = captureIo(async () => {
       await page.goto(/http\S+/u.exec(terminal.err.join("\n"))?.[0] ?? "");
@@ -110,7 +110,7 @@ describeOnBoth(["vault", "openbao", "openssl", "chromium"], "while Slack is away
         ),
       { timeoutMs: 90_000, everyMs: 500 },
     );
-    await seeRun(world.app, id, "waits at its gate", (loaded) => gateOf(loaded) !== undefined, 90_000);
+    await seeRun(fixture.app, id, "waits at its gate", (loaded) => gateOf(loaded) !== undefined, 90_000);
     expect(await call(["approve", id], bob)).toMatchObject({ code: 0 });
     expect(await call(["approve", id], bob)).toMatchObject({ code: 2 });
     expect(await call(["approve", id], carol)).toMatchObject({ code: 0 });
@@ -122,31 +122,33 @@ describeOnBoth(["vault", "openbao", "openssl", "chromium"], "while Slack is away
   });
 
   it("Slack catches up afterwards", async () => {
-    const runs = await world.app.core.runs.list({ limit: 10 });
+    const runs = await fixture.app.core.runs.list({ limit: 10 });
 
-    world.slack.up();
+    fixture.slack.up();
 
     expect(runs).toHaveLength(2);
     for (const { run } of runs)
-      await world.slack.waitForMessage((message) => holds(message, ACTIONS.postmortem, run.id), 120_000);
-    expect([provider.clientSecret, ...world.secrets()].filter((secret) => world.log().includes(secret)).length).toBe(0);
+      await fixture.slack.waitForMessage((message) => holds(message, ACTIONS.postmortem, run.id), 120_000);
+    expect(
+      [provider.clientSecret, ...fixture.secrets()].filter((secret) => fixture.log().includes(secret)).length,
+    ).toBe(0);
   });
 
   it("a run's page goes on over a restart, with its sign-in and what was typed", async () => {
     const { page } = await browserOf("alice");
-    await page.goto(`${world.app.address}/runbooks/hand-over?cluster=prod`);
+    await page.goto(`${fixture.app.address}/runbooks/hand-over?cluster=prod`);
     await page.getByRole("link", { name: "Sign in to start here" }).click();
     await page.getByRole("button", { name: "Start here" }).click();
     await page.getByText("Add a note…").click();
     await page.getByLabel("For the timeline").fill("half a thought");
-    const startAgain = await world.stopApp();
+    const startAgain = await fixture.stopApp();
     await page.getByText("sealwatch does not answer").waitFor();
     await startAgain();
     await page.getByText("sealwatch does not answer").waitFor({ state: "hidden" });
-    const [open] = await world.app.core.runs.list({ open: true, limit: 1 });
+    const [open] = await fixture.app.core.runs.list({ open: true, limit: 1 });
     await call(["note", open?.run.id ?? "", "from elsewhere"], {
       HOME: join(home, "bob"),
-      SEALWATCH_SERVER: world.app.address,
+      SEALWATCH_SERVER: fixture.app.address,
     });
 
     await page.getByText("from elsewhere").filter({ visible: true }).first().waitFor();

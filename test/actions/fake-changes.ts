@@ -1,11 +1,11 @@
 import { Readable } from "node:stream";
 import { quorum } from "../../src/lib/raft.ts";
 import type { VaultRequest } from "../../src/vault/call.ts";
-import type { FakeNode, World } from "./fake-cluster.ts";
+import type { FakeNode, FakeClusterFixture } from "./fake-cluster.ts";
 
 type Effect = (
   change: { readonly request: VaultRequest; readonly name: string; readonly held: FakeNode },
-  world: World,
+  fixture: FakeClusterFixture,
 ) => void;
 
 const QUOTAS = "sys/quotas/rate-limit";
@@ -16,14 +16,14 @@ const EFFECTS: Readonly<Record<string, Effect>> = {
     const target = nodes.find(({ raftNodeId }) => raftNodeId === (request.body as { server_id: string }).server_id);
     if (target !== undefined) target.member = false;
   },
-  "sys/step-down": ({ held }, world) => {
+  "sys/step-down": ({ held }, fixture) => {
     held.state = "standby";
-    elect(world, held);
+    elect(fixture, held);
   },
-  "sys/seal": ({ held }, world) => {
+  "sys/seal": ({ held }, fixture) => {
     const led = isActive(held);
     held.state = "sealed";
-    if (led) elect(world, held);
+    if (led) elect(fixture, held);
   },
   "sys/rotate": (_, { fake }) => {
     const before = fake.answers.get("sys/key-status") as { readonly data: { readonly term: number } } | undefined;
@@ -47,14 +47,14 @@ const EFFECTS: Readonly<Record<string, Effect>> = {
 };
 
 /** Records a change and, unless the cluster lies, carries it out. Returns the response body. */
-export function applyChange(request: VaultRequest, held: FakeNode, world: World): unknown {
+export function applyChange(request: VaultRequest, held: FakeNode, fixture: FakeClusterFixture): unknown {
   const { path, body } = request;
   // Its tokens are periodic, so this changes nothing.
   if (path === "auth/token/renew-accessor") return { auth: { lease_duration: 86_400 } };
-  world.fake.changes.push({ node: held.name, path, body });
+  fixture.fake.changes.push({ node: held.name, path, body });
   const known = Object.keys(EFFECTS).find((each) => (each.endsWith("/") ? path.startsWith(each) : path === each));
-  if (known !== undefined && !world.fake.lies)
-    EFFECTS[known]?.({ request, name: path.slice(known.length), held }, world);
+  if (known !== undefined && !fixture.fake.lies)
+    EFFECTS[known]?.({ request, name: path.slice(known.length), held }, fixture);
   return path === "sys/storage/raft/snapshot" ? Readable.from([Buffer.from("a snapshot")]) : undefined;
 }
 
@@ -63,7 +63,7 @@ export function isActive({ state }: Pick<FakeNode, "state">): boolean {
 }
 
 /** Another standby takes over, while a majority of the voters is unsealed; else nobody leads. */
-function elect({ nodes, fake }: World, { name }: FakeNode): void {
+function elect({ nodes, fake }: FakeClusterFixture, { name }: FakeNode): void {
   const well = nodes.filter(({ member, voter, state }) => member && voter && state === "standby");
   const voters = nodes.filter(({ member, voter }) => member && voter).length;
   if (well.length < quorum(voters)) return;

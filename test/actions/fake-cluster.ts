@@ -148,7 +148,7 @@ export function createFakeCluster(
 }
 
 /** What the nodes of a fake cluster share. */
-export type World = {
+export type FakeClusterFixture = {
   readonly nodes: readonly FakeNode[];
   readonly calls: FakeCall[];
   readonly fake: FakeCluster;
@@ -210,7 +210,7 @@ async function leads(node: VaultNode, options: CallOptions | undefined): Promise
   }
 }
 
-function nodeOf(held: FakeNode, world: World, intercept?: Interceptor): VaultNode {
+function nodeOf(held: FakeNode, fixture: FakeClusterFixture, intercept?: Interceptor): VaultNode {
   const members: Partial<VaultNode> = {
     get raftNodeId() {
       return held.configuredId;
@@ -230,14 +230,14 @@ function nodeOf(held: FakeNode, world: World, intercept?: Interceptor): VaultNod
         ? {}
         : { [token === "read" ? "reads" : "operates"]: policyRuleOf(request) };
     const method = changes ? "change" : how === "stream" ? "stream" : "read";
-    world.calls.push({ node: held.name, method, path, signal, timeoutMs, ...rule });
+    fixture.calls.push({ node: held.name, method, path, signal, timeoutMs, ...rule });
     await respondOrFail(held, request);
     if (given !== undefined) return { body: given };
-    if (changes) return { body: applyChange(request, held, world) };
-    if (token === "operate") return { body: capabilitiesOf(held, request, world.fake) };
+    if (changes) return { body: applyChange(request, held, fixture) };
+    if (token === "operate") return { body: capabilitiesOf(held, request, fixture.fake) };
     if (path === "sys/health") return healthOf(held);
-    if (refusesWithoutToken(request, world.fake)) return fail("denied", held.name);
-    const body = how === "stream" ? streamOf(path, world.fake) : responseOf(held, request, world);
+    if (refusesWithoutToken(request, fixture.fake)) return fail("denied", held.name);
+    const body = how === "stream" ? streamOf(path, fixture.fake) : responseOf(held, request, fixture);
     return { body: body ?? fail("not-found", held.name) };
   };
   const node = fakeNode(held.name, members, async (request, how) => {
@@ -263,20 +263,20 @@ function streamOf(path: string, { streams }: FakeCluster): unknown {
   return own === undefined ? undefined : fakeStream(path, own);
 }
 
-function responseOf(held: FakeNode, { path, body }: VaultRequest, world: World): unknown {
+function responseOf(held: FakeNode, { path, body }: VaultRequest, fixture: FakeClusterFixture): unknown {
   switch (path) {
     case "sys/seal-status":
       return sealStatusOf(held);
     case "sys/leader":
-      return held.leaderLimited ? fail("rate-limited", held.name) : leaderOf(held, world);
+      return held.leaderLimited ? fail("rate-limited", held.name) : leaderOf(held, fixture);
     case "sys/storage/raft/configuration":
-      return { data: { config: configurationOf(world) } };
+      return { data: { config: configurationOf(fixture) } };
     case "sys/storage/raft/autopilot/state":
-      return { data: autopilotOf(world) };
+      return { data: autopilotOf(fixture) };
     case "sys/leases/count":
       return { data: { lease_count: 0 } };
     default:
-      return world.fake.answers.has(path) ? world.fake.answers.get(path) : fakeResponse(path, body);
+      return fixture.fake.answers.has(path) ? fixture.fake.answers.get(path) : fakeResponse(path, body);
   }
 }
 
@@ -356,7 +356,7 @@ function sealStatusOf(node: FakeNode) {
   };
 }
 
-function leaderOf(held: FakeNode, { nodes }: World) {
+function leaderOf(held: FakeNode, { nodes }: FakeClusterFixture) {
   const active = nodes.find(isActive);
   return {
     ha_enabled: true,
@@ -368,7 +368,7 @@ function leaderOf(held: FakeNode, { nodes }: World) {
   };
 }
 
-function configurationOf({ nodes, time }: World) {
+function configurationOf({ nodes, time }: FakeClusterFixture) {
   const servers = nodes
     .filter(({ member }) => member)
     .map(({ host, raftNodeId, voter, state }) => ({
@@ -380,7 +380,7 @@ function configurationOf({ nodes, time }: World) {
   return { index: time(), servers };
 }
 
-function autopilotOf({ nodes, time }: World) {
+function autopilotOf({ nodes, time }: FakeClusterFixture) {
   const heard = nodes.filter(({ member, healthy }) => member && healthy !== undefined);
   const servers = heard.map((held) => ({
     id: held.raftNodeId,

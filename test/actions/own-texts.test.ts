@@ -38,10 +38,10 @@ async function textOfCheck(name: string): Promise<string> {
 async function textOfAction(name: string): Promise<string> {
   const action = actions.get(name);
   if (action === undefined) return "";
-  const [world, input] = [context(name), exampleOf(action)];
-  const facts = await action.preconditions(world, input);
-  const output = await action.perform(world, input);
-  const { evidence } = await action.probe(world, input, { at: 0 });
+  const [fixture, input] = [context(name), exampleOf(action)];
+  const facts = await action.preconditions(fixture, input);
+  const output = await action.perform(fixture, input);
+  const { evidence } = await action.probe(fixture, input, { at: 0 });
   return [...Object.values(action.explain(input)), ...facts.map(({ text }) => text), showValues(output), evidence].join(
     "\n",
   );

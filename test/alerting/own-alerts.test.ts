@@ -6,7 +6,7 @@ import { Alertmanager } from "../../src/config/sections/alertmanager.ts";
 import { postsProblems, Slack } from "../../src/config/sections/slack.ts";
 import type { AlertFact, AlertGroup } from "../../src/runs/runner/ports.ts";
 import { NOW } from "../diagnosis/seen.ts";
-import { ALL_SEALED, HEALTHY, ONE_SEALED, watchWorld } from "./watch-world.ts";
+import { ALL_SEALED, HEALTHY, ONE_SEALED, watchFixture } from "./watch-fixture.ts";
 
 const alert = (labels: AlertFact["labels"] = {}): AlertFact => ({
   fingerprint: JSON.stringify(labels),
@@ -25,11 +25,11 @@ const group = (receivedAt: number, ...alerts: AlertFact[]): AlertGroup => ({
 });
 
 async function posted(sketch = ONE_SEALED) {
-  const world = watchWorld();
-  await world.see(sketch, 25);
+  const fixture = watchFixture();
+  await fixture.see(sketch, 25);
   const join = async (...alerts: AlertFact[]) =>
-    (await joinOwnAlerts(world.store.alerts, group(world.clock.now(), ...alerts)))?.alerts;
-  return { ...world, join };
+    (await joinOwnAlerts(fixture.store.alerts, group(fixture.clock.now(), ...alerts)))?.alerts;
+  return { ...fixture, join };
 }
 
 describe("an alert of Alertmanager's", () => {
@@ -66,7 +66,7 @@ describe("an alert of Alertmanager's", () => {
     ["that came first keeps the only card", NOW + 1, 1],
     ["from an earlier outage hides nothing", NOW - 1, 2],
   ])("%s", async (_name, receivedAt, groups) => {
-    const { see, store } = watchWorld();
+    const { see, store } = watchFixture();
     await store.alerts.put(group(receivedAt, alert()));
     await see(ONE_SEALED, 60);
     expect(await store.alerts.list()).toHaveLength(groups);

@@ -7,7 +7,7 @@ import type { AlertGroup } from "../../src/runs/runner/ports.ts";
 import { createMemoryStore } from "../../src/runs/store/sqlite/open.ts";
 import { startHttpServer } from "../../src/web/server/server.ts";
 import { openPress } from "../slack/publish/press.ts";
-import { textOf } from "../slack/world.ts";
+import { textOf } from "../slack/fixture.ts";
 import { postAlerts, startAlertmanager, type AlertmanagerOptions } from "../support/alertmanager.ts";
 import { describeWith } from "../support/real.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";

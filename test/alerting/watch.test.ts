@@ -8,7 +8,7 @@ import { silentLogger } from "../../src/lib/logger.ts";
 import { createMemoryStore } from "../../src/runs/store/sqlite/open.ts";
 import { NOW, seen, type Sketch } from "../diagnosis/seen.ts";
 import { createManualTime } from "../runs/runner/manual-time.ts";
-import { ALL_SEALED, HEALTHY, membersWithout, ONE_SEALED, watchWorld } from "./watch-world.ts";
+import { ALL_SEALED, HEALTHY, membersWithout, ONE_SEALED, watchFixture } from "./watch-fixture.ts";
 
 const ELECTION: Sketch = { nodes: { "vault-0": { state: "standby" } } };
 const JUST_STOPPED: Sketch = { ...HEALTHY, nodes: { "vault-2": "closed" } };
@@ -30,7 +30,7 @@ describe("the watch", () => {
     ["VaultQuorumAtRisk vault-2", STOPPED],
     ["VaultClusterUnreachable prod", CUT_OFF],
   ])("raises %s at the fifth poll, once, and resolves it", async (alert, sketch) => {
-    const { see, alerts, told: notified } = watchWorld();
+    const { see, alerts, told: notified } = watchFixture();
     await see(sketch, 20);
     expect(await alerts()).toEqual([]);
     await see(sketch, 5);
@@ -41,7 +41,7 @@ describe("the watch", () => {
   });
 
   it("counts from a node's stop, and then queries autopilot again", async () => {
-    const { see, alerts, looks: polls } = watchWorld();
+    const { see, alerts, looks: polls } = watchFixture();
     await see(JUST_STOPPED, 20);
     await see(STOPPED, 5);
     expect([await alerts(), polls.at(-1)]).toEqual([["firing VaultQuorumAtRisk vault-2"], true]);
@@ -50,7 +50,7 @@ describe("the watch", () => {
   });
 
   it("keeps one clock and one card for an outage whose cause changes", async () => {
-    const { see, alerts } = watchWorld();
+    const { see, alerts } = watchFixture();
     await see(ELECTION, 15);
     await see(CUT_OFF, 10);
     expect(await alerts()).toEqual(["firing VaultClusterUnreachable prod"]);
@@ -86,7 +86,7 @@ describe("the watch", () => {
     ["an upgrade of a single server", [[upgrading({ only: [], nodes: { "vault-0": { state: "sealed" } } }), 300]]],
     ["a rollback", [[during({ upgrade: RUN, seals: [{ ...RUN, until: NOW }] }, CUT_OFF), 300]]],
   ])("raises nothing for %s", async (_name, phases) => {
-    const { see, alerts } = watchWorld();
+    const { see, alerts } = watchFixture();
     for (const phase of phases) await see(...phase);
     expect(await alerts()).toEqual([]);
   });
@@ -95,13 +95,13 @@ describe("the watch", () => {
     ["an outage", ALL_SEALED, 25, "firing VaultClusterSealed prod"],
     ["a node that was forgotten", ONE_SEALED, 1805, SEALED],
   ])("does not let an upgrade hide %s", async (_name, sketch, seconds, alert) => {
-    const { see, alerts } = watchWorld();
+    const { see, alerts } = watchFixture();
     await see(upgrading(sketch), seconds);
     expect(await alerts()).toContain(alert);
   });
 
   it("offers only the runbook that reopens a cluster which was sealed on purpose", async () => {
-    const { see, store } = watchWorld();
+    const { see, store } = watchFixture();
     await see(during({ seals: [{ ...RUN, until: NOW }] }, ALL_SEALED), 120);
     expect(await store.alerts.list()).toMatchObject([{ alerts: [{ labels: { runbook: "reopen-after-seal" } }] }]);
   });
@@ -113,27 +113,27 @@ describe("the watch", () => {
     ["a new leader's autopilot has not missed the node yet", STOPPED, JUST_STOPPED],
     ["it is unknown whether there is a leader", ELECTION, CUT_OFF],
   ])("does not resolve when %s", async (_name, fault, later) => {
-    const { see, told: notified } = watchWorld();
+    const { see, told: notified } = watchFixture();
     await see(fault, 25);
     await see(later, 300);
     expect(new Set(notified)).toEqual(new Set(["firing"]));
   });
 
   it("resolves for a node that was removed from raft", async () => {
-    const { see, alerts } = watchWorld();
+    const { see, alerts } = watchFixture();
     await see(ONE_SEALED, 25);
     await see({ ...STOPPED, facts: { members: membersWithout().slice(0, 2) } }, 5);
     expect(await alerts()).toEqual(["resolved VaultNodeSealed vault-2"]);
   });
 
   it("raises a problem again that comes back within a minute", async () => {
-    const { see, told: notified } = watchWorld();
+    const { see, told: notified } = watchFixture();
     for (const sketch of [ONE_SEALED, HEALTHY, ONE_SEALED]) await see(sketch, 25);
     expect(notified).toEqual(["firing", "resolved", "firing"]);
   });
 
   it("lets one replica write, and the other when that is gone", async () => {
-    const { see, replica, told: notified } = watchWorld();
+    const { see, replica, told: notified } = watchFixture();
     const other = replica();
     for (let poll = 0; poll < 20; poll++) {
       await see(ONE_SEALED, 5);
@@ -158,7 +158,7 @@ describe("a problem that an audited read shows", () => {
     ["VaultKmsUnavailable prod", { keyService: { leader: "vault-0", isUsable: false, lastUsedAt: undefined } }],
     ["VaultNamespaceSealed prod", { namespaces: { tenure: "", all: [{ path: "pay/", isSealed: true }] } }],
   ])("raises %s after two fresh polls, because the first may be 15 s late", async (alert, facts) => {
-    const { see, alerts, looks: polls } = watchWorld();
+    const { see, alerts, looks: polls } = watchFixture();
     await see(HEALTHY, 60);
     await see(withFacts(facts), 10);
     expect(await alerts()).toEqual([]);
@@ -169,7 +169,7 @@ describe("a problem that an audited read shows", () => {
   });
 
   it("takes five polls after an election", async () => {
-    const { see, alerts } = watchWorld();
+    const { see, alerts } = watchFixture();
     await see(HEALTHY, 60);
     await see(ELECTION, 5);
     await see(withFacts(slow), 20);
@@ -179,7 +179,7 @@ describe("a problem that an audited read shows", () => {
   });
 
   it("leaves 15 minutes to replace a voter", async () => {
-    const { see, alerts } = watchWorld();
+    const { see, alerts } = watchFixture();
     const two = withFacts({ members: membersWithout().slice(0, 2) });
     await see(two, 900);
     expect(await alerts()).toEqual([]);
@@ -245,7 +245,7 @@ describe("a watch of several clusters", () => {
 
 describe("a watch that does not post", () => {
   it("polls every 15 s, and only while nothing scrapes", async () => {
-    const { see, scrape, looks: polls, alerts } = watchWorld({ posts: false });
+    const { see, scrape, looks: polls, alerts } = watchFixture({ posts: false });
     for (let minute = 0; minute < 5; minute++) {
       await see(ONE_SEALED, 60);
       scrape();
@@ -257,7 +257,7 @@ describe("a watch that does not post", () => {
   });
 
   it("resolves what was posted before", async () => {
-    const { see, replica, told: notified } = watchWorld();
+    const { see, replica, told: notified } = watchFixture();
     await see(ONE_SEALED, 25);
     await replica({ posts: false }).see(HEALTHY, 30);
     expect(notified).toEqual(["firing", "resolved"]);
@@ -275,7 +275,7 @@ describe("a silence", () => {
     const matchers = Object.entries(labels).map(([name, value]) => ({ name, value, operator: "=" as const }));
     let state: Silence["state"] = "active";
     const list = async () => [{ id: "1", state, matchers, startsAt: 0, endsAt: 0, createdBy: "", comment: "" }];
-    const { see, alerts } = watchWorld({ silences: { list, accepts: createAccepts() } });
+    const { see, alerts } = watchFixture({ silences: { list, accepts: createAccepts() } });
     await see(ONE_SEALED, 60);
     expect(await alerts()).toEqual(left);
     state = "expired";
@@ -285,7 +285,7 @@ describe("a silence", () => {
 
   it("that cannot be read holds nothing back", async () => {
     const list = async () => await Promise.reject(new Error("down"));
-    const { see, alerts } = watchWorld({ silences: { list, accepts: createAccepts() } });
+    const { see, alerts } = watchFixture({ silences: { list, accepts: createAccepts() } });
     await see(ONE_SEALED, 25);
     expect(await alerts()).toEqual([SEALED]);
   });

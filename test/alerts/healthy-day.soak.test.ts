@@ -38,19 +38,19 @@ describe("a day in twelve minutes,", () => {
       async () => {
         await using backups = await temporaryDirectory();
         const destination = { name: "hourly", directory: backups.path, interval: `${HOUR_MS}ms`, refresh: "5s" };
-        await using world = await startTroubledWorld(
+        await using fixture = await startTroubledWorld(
           { product, nodes: 3, tls: false, multiplier: 5 },
           await compressedRules(),
           { scrapeMs: SCRAPE_MS, readInterval: `${SCRAPE_MS}ms`, entry: () => ({ backups: [destination] }) },
         );
-        const { cluster, prometheus } = world;
+        const { cluster, prometheus } = fixture;
         const backUp = async (name: string) => await saveSnapshot(cluster, join(backups.path, `${name}.snap`));
         await backUp("first");
-        await world.scrape();
-        world.hold(every(HOUR_MS, async (hour) => await backUp(`hour-${hour}`)));
-        world.hold(await startApplication(cluster));
-        world.hold(every(1000, async () => await write(cluster, "auth/token/create", { ttl: `${HOUR_MS}ms` })));
-        await world.beginScrapes();
+        await fixture.scrape();
+        fixture.hold(every(HOUR_MS, async (hour) => await backUp(`hour-${hour}`)));
+        fixture.hold(await startApplication(cluster));
+        fixture.hold(every(1000, async () => await write(cluster, "auth/token/create", { ttl: `${HOUR_MS}ms` })));
+        await fixture.beginScrapes();
 
         const valueOf = async (query: string) => (await prometheus.query(query))[0]?.value ?? 0;
         const isOver = async () => ((await valueOf("sum_over_time(up[1d])")) * SCRAPE_MS >= DAY_MS ? true : undefined);

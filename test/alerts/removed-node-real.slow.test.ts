@@ -22,7 +22,7 @@ const SHORTENED = [
   ...Object.values(WHILE_RUNNING),
 ];
 
-async function startWorld(product: ServerProduct): Promise<TroubledWorld> {
+async function startFixture(product: ServerProduct): Promise<TroubledWorld> {
   const alerts = Object.fromEntries(SHORTENED.map((alert) => [alert, { for: "5s" }]));
   return await startTroubledWorld({ product, nodes: 3, tls: false }, { alerts });
 }
@@ -39,18 +39,18 @@ function removals(product: ServerProduct): void {
     it(
       "has an alert while it runs, and only a ticket once it is switched off",
       async () => {
-        await using world = await startWorld(product);
-        const { cluster, prometheus } = world;
-        await Promise.all([world.beginScrapes(), waitUntilSettled(cluster)]);
+        await using fixture = await startFixture(product);
+        const { cluster, prometheus } = fixture;
+        await Promise.all([fixture.beginScrapes(), waitUntilSettled(cluster)]);
         const [node] = await standbysOf(cluster);
 
         await write(cluster, "sys/storage/raft/remove-peer", { server_id: node.name });
         const [alert] = await prometheus.waitForAlert(WHILE_RUNNING[product], "firing", PATIENCE_MS);
-        await waitForOnly(world, node.name, WHILE_RUNNING[product]);
+        await waitForOnly(fixture, node.name, WHILE_RUNNING[product]);
         await node.kill();
 
         expect(alert?.annotations["summary"]).toContain(`${node.name} was removed from prod`);
-        await waitForOnly(world, node.name, "VaultNodeNotMember");
+        await waitForOnly(fixture, node.name, "VaultNodeNotMember");
       },
       TEST_MS,
     );
@@ -58,9 +58,9 @@ function removals(product: ServerProduct): void {
     it(
       "stops paging as sealed, which it did not for being switched off",
       async () => {
-        await using world = await startWorld(product);
-        const { cluster, prometheus } = world;
-        await Promise.all([world.beginScrapes(), waitUntilSettled(cluster)]);
+        await using fixture = await startFixture(product);
+        const { cluster, prometheus } = fixture;
+        await Promise.all([fixture.beginScrapes(), waitUntilSettled(cluster)]);
         const [node] = await standbysOf(cluster);
         await node.seal();
         await prometheus.waitForAlert("VaultNodeSealed", "firing", PATIENCE_MS);
@@ -71,7 +71,7 @@ function removals(product: ServerProduct): void {
         await write(cluster, "sys/storage/raft/remove-peer", { server_id: node.name });
 
         expect(held).toHaveLength(1);
-        await waitForOnly(world, node.name, "VaultNodeNotMember");
+        await waitForOnly(fixture, node.name, "VaultNodeNotMember");
       },
       TEST_MS,
     );

@@ -4,9 +4,9 @@ import type { AddressInfo } from "node:net";
 import { afterAll, beforeAll, describe, expect, it, jest } from "@jest/globals";
 import { readOnCall } from "../../src/people/identity/schedules.ts";
 import { ACTIONS } from "../../src/slack/ids.ts";
-import { holds } from "../acceptance/night-world.ts";
+import { holds } from "../acceptance/night-fixture.ts";
 import { PEOPLE } from "../support/slack-people.ts";
-import { LISTED, pageAt, startSignInWorld, startToGate, type SignInWorld } from "../web/sign-in-world.ts";
+import { LISTED, pageAt, startSignInFixture, startToGate, type SignInFixture } from "../web/sign-in-fixture.ts";
 
 jest.setTimeout(60_000);
 
@@ -64,39 +64,41 @@ describe("a gate", () => {
       { name: "on-call", role: "approver", onCall: { service: "pagerduty", schedule, url, token: { env: "ON_CALL" } } },
     ],
   });
-  const gateIn = async ({ slack }: SignInWorld) =>
+  const gateIn = async ({ slack }: SignInFixture) =>
     await slack.waitForMessage((message) => holds(message, ACTIONS.approve), 20_000);
 
   it("asks only the person on call at first, who is an approver for that time", async () => {
-    await using world = await startSignInWorld({ access: accessWith("PI7DH85") });
+    await using fixture = await startSignInFixture({ access: accessWith("PI7DH85") });
 
-    const { path } = await startToGate(world);
+    const { path } = await startToGate(fixture);
 
-    const gate = await gateIn(world);
+    const gate = await gateIn(fixture);
     expect([PEOPLE.dave, PEOPLE.bob].map((id) => holds(gate, `<@${id}>`))).toEqual([true, false]);
-    expect(await pageAt(world, path, world.as("dave"))).toMatch(/>Approve<[^]*On call, and may approve.{1,20}dave/u);
+    expect(await pageAt(fixture, path, fixture.as("dave"))).toMatch(
+      />Approve<[^]*On call, and may approve.{1,20}dave/u,
+    );
   });
 
   it("asks a Slack user group first if so configured", async () => {
     const groups = [{ name: "on-call", role: "approver", slackUserGroup: "S0ONCALL", askFirst: true }];
-    await using world = await startSignInWorld({ access: { people: LISTED, groups } }, [
+    await using fixture = await startSignInFixture({ access: { people: LISTED, groups } }, [
       { id: "S0ONCALL", handle: "on-call", users: [PEOPLE.dave] },
     ]);
 
-    await startToGate(world);
+    await startToGate(fixture);
 
-    const gate = await gateIn(world);
+    const gate = await gateIn(fixture);
     expect([PEOPLE.dave, PEOPLE.bob].map((id) => holds(gate, `<@${id}>`))).toEqual([true, false]);
   });
 
   it("asks the other approvers if the schedule cannot be read, and gives no role by it", async () => {
-    await using world = await startSignInWorld({ access: accessWith("PUNKNOWN") });
+    await using fixture = await startSignInFixture({ access: accessWith("PUNKNOWN") });
 
-    const { path } = await startToGate(world);
+    const { path } = await startToGate(fixture);
 
-    const gate = await gateIn(world);
+    const gate = await gateIn(fixture);
     expect([PEOPLE.dave, PEOPLE.bob].map((id) => holds(gate, `<@${id}>`))).toEqual([false, true]);
-    expect(await pageAt(world, path, world.as("dave"))).toMatch(/dave may not approve[^<]*not known/u);
-    expect(world.log()).not.toContain(KEY);
+    expect(await pageAt(fixture, path, fixture.as("dave"))).toMatch(/dave may not approve[^<]*not known/u);
+    expect(fixture.log()).not.toContain(KEY);
   });
 });

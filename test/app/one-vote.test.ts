@@ -7,7 +7,7 @@ import { decide } from "../../src/runs/engine/decide.ts";
 import { effects } from "../../src/runs/engine/effects.ts";
 import { replay } from "../../src/runs/engine/evolve.ts";
 import type { OpenRun } from "../../src/runs/engine/run.ts";
-import { openPeopleWorld, type PeopleWorld } from "../people/lookup/directory-of-people.ts";
+import { openPeopleFixture, type PeopleFixture } from "../people/lookup/directory-of-people.ts";
 import { actor, play, program, reading, start, T0, toGate } from "../runs/engine/run-specification.ts";
 
 const oidc = { issuer: "https://issuer.example", audience: "sealwatch" };
@@ -34,7 +34,7 @@ const token = (sub: string, more: Partial<Identity> = {}): Identity => ({
 });
 
 /** A run at a gate for two. A request gives the refusal, or undefined. */
-function gateOf({ people }: PeopleWorld, starter: Actor) {
+function gateOf({ people }: PeopleFixture, starter: Actor) {
   let run = play([{ ...start, by: starter }, ...toGate.slice(1)]).run as OpenRun;
   const send = (command: RunCommand) => {
     const decision = decide(command, run, program);
@@ -66,11 +66,11 @@ describe("one human, one vote", () => {
     ["with a UUID where a user name is listed", { ...bob, oidc: "b.smith" }, token(UUID)],
     ["who is listed as having no ID token", { ...bob, oidc: "none" }, token("u1", { aliases: ["user:CORP\\Bob"] })],
   ])("holds for a listed person who signs in unrecognised, %s", async (_how, listed, identity) => {
-    const world = openPeopleWorld({ oidc, people: [listed], groups: [BY_CLAIM] });
-    const both = [await world.people.byTerminal("bob"), await world.people.byIdentity(identity)] as const;
+    const fixture = openPeopleFixture({ oidc, people: [listed], groups: [BY_CLAIM] });
+    const both = [await fixture.people.byTerminal("bob"), await fixture.people.byIdentity(identity)] as const;
     for (const [first, second] of [both, [both[1], both[0]]] as const) {
-      expect(gateOf(world, first).approve(second)).toContain("who started this run");
-      const [voted, taken] = [gateOf(world, actor("zoe")), gateOf(world, actor("zoe"))];
+      expect(gateOf(fixture, first).approve(second)).toContain("who started this run");
+      const [voted, taken] = [gateOf(fixture, actor("zoe")), gateOf(fixture, actor("zoe"))];
       expect([voted.approve(first), taken.takeCharge(first)]).toEqual([undefined, undefined]);
       expect(voted.approve(second)).toContain("who has approved already");
       expect(voted.takeCharge(second)).toContain("approved the call of this run");
@@ -105,8 +105,8 @@ describe("one human, one vote", () => {
     let passed = 0;
     await fc.assert(
       fc.asyncProperty(fc.array(act, { minLength: 3, maxLength: 12 }), async (acts) => {
-        const world = openPeopleWorld({});
-        world.slack.groups.set("S0OPS", new Set(NAMES.map((name) => entry(name).slack)));
+        const fixture = openPeopleFixture({});
+        fixture.slack.groups.set("S0OPS", new Set(NAMES.map((name) => entry(name).slack)));
         const counted: string[] = [];
         let gate: ReturnType<typeof gateOf> | undefined;
         for (const {
@@ -121,17 +121,17 @@ describe("one human, one vote", () => {
             const shown = how.isUpper ? as(how.rename).toUpperCase() : as(how.rename);
             return entry(each, { name: shown, cli: as(how.cli), oidc: as(how.oidc) });
           });
-          world.configure({ people, groups: [group], oidc: { ...oidc, subjectClaim } });
+          fixture.configure({ people, groups: [group], oidc: { ...oidc, subjectClaim } });
           const [email, sub] = [`${name}@example.com`, `u${NAMES.indexOf(name)}`];
           const subject = { sub, email, preferred_username: name }[subjectClaim];
           const by = await {
-            slack: () => world.people.bySlack(entry(name).slack),
-            cli: () => world.people.byTerminal(name),
-            oidc: () => world.people.byIdentity(token(sub, { subject, aliases: hasEmail ? [`email:${email}`] : [] })),
-            proxy: () => world.people.byIdentity(token(email, { via: "proxy" })),
+            slack: () => fixture.people.bySlack(entry(name).slack),
+            cli: () => fixture.people.byTerminal(name),
+            oidc: () => fixture.people.byIdentity(token(sub, { subject, aliases: hasEmail ? [`email:${email}`] : [] })),
+            proxy: () => fixture.people.byIdentity(token(email, { via: "proxy" })),
           }[surface]();
           if (by.role === undefined || gate?.approve(by) !== undefined) continue;
-          gate ??= gateOf(world, by);
+          gate ??= gateOf(fixture, by);
           counted.push(name);
         }
         expect(counted).toEqual([...new Set(counted)]);
@@ -143,22 +143,22 @@ describe("one human, one vote", () => {
   });
 
   it("lets two unlisted people of a group approve a listed person's run", async () => {
-    const world = openPeopleWorld({ oidc, people: [alice], groups: [BY_CLAIM] });
-    const gate = gateOf(world, await world.people.bySlack("U0ALICE"));
+    const fixture = openPeopleFixture({ oidc, people: [alice], groups: [BY_CLAIM] });
+    const gate = gateOf(fixture, await fixture.people.bySlack("U0ALICE"));
     for (const subject of ["dave@example.com", "dave@example.org"])
-      gate.approve(await world.people.byIdentity(token(`s-${subject}`, { subject })));
+      gate.approve(await fixture.people.byIdentity(token(`s-${subject}`, { subject })));
     expect(await gate.call()).toBe("called");
   });
 });
 
 describe("when the call is made", () => {
   async function approved(access: object, options = {}) {
-    const world = openPeopleWorld(access, options);
-    world.slack.groups.set("S0OPS", new Set(["U0CAROL"]));
-    const gate = gateOf(world, await world.people.byTerminal("alice"));
-    gate.approve(await world.people.bySlack("U0CAROL"));
-    gate.approve(await world.people.byTerminal("bob"));
-    return { world, gate };
+    const fixture = openPeopleFixture(access, options);
+    fixture.slack.groups.set("S0OPS", new Set(["U0CAROL"]));
+    const gate = gateOf(fixture, await fixture.people.byTerminal("alice"));
+    gate.approve(await fixture.people.bySlack("U0CAROL"));
+    gate.approve(await fixture.people.byTerminal("bob"));
+    return { fixture, gate };
   }
 
   it.each([
@@ -170,8 +170,8 @@ describe("when the call is made", () => {
     ["proved to be the other one", [alice, { ...bob, slack: "U0CAROL" }], "bob has approved already"],
     ["proved to be the starter", [{ ...alice, slack: "U0CAROL" }, bob], "alice started this run"],
   ])("and an approver %s", async (_what, people, outcome) => {
-    const { world, gate } = await approved({ people: [alice, bob, carol] });
-    world.configure({ people });
+    const { fixture, gate } = await approved({ people: [alice, bob, carol] });
+    fixture.configure({ people });
     expect(await gate.call()).toContain(outcome);
   });
 
@@ -181,10 +181,10 @@ describe("when the call is made", () => {
     { isDown: true, keepsUnreadGroups: false, outcome: "could not be read from Slack" },
     { isDown: true, keepsUnreadGroups: true, outcome: "called" },
   ])("a user group is read again: %j", async ({ isDown, outcome, ...options }) => {
-    const { world, gate } = await approved({ people: [alice, bob], groups: [BY_SLACK] }, options);
-    world.slack.groups.clear();
-    world.slack.down = isDown;
-    world.pass(61_000);
+    const { fixture, gate } = await approved({ people: [alice, bob], groups: [BY_SLACK] }, options);
+    fixture.slack.groups.clear();
+    fixture.slack.down = isDown;
+    fixture.pass(61_000);
     expect(await gate.call()).toContain(outcome);
   });
 
@@ -193,7 +193,7 @@ describe("when the call is made", () => {
       [[bob, carol], "called"],
       [[bob], "carol may not approve"],
     ] as const) {
-      const gate = gateOf(openPeopleWorld({ people }), actor("alice"));
+      const gate = gateOf(openPeopleFixture({ people }), actor("alice"));
       for (const name of ["bob", "carol"]) gate.approve(actor(name));
       expect(await gate.call()).toContain(outcome);
     }
@@ -204,9 +204,9 @@ describe("when the call is made", () => {
     ["admin", "bob may no longer bypass gates"],
     [undefined, "bob may no longer bypass gates"],
   ] as const)("and break-glass needs the role %s by now", async (role, outcome) => {
-    const world = openPeopleWorld({ people: [bob] });
-    const by = await world.people.byTerminal("bob");
-    const gate = gateOf(world, by);
+    const fixture = openPeopleFixture({ people: [bob] });
+    const by = await fixture.people.byTerminal("bob");
+    const gate = gateOf(fixture, by);
     gate.approve(by, { breakGlass: { reason: "alone" }, breakGlassRole: "approver" });
     expect(await gate.call(role)).toBe(outcome);
   });

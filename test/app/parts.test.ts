@@ -4,7 +4,7 @@ import { FailureError } from "../../src/lib/failure.ts";
 import { recordingLogger } from "./recording-logger.ts";
 
 /** Parts on a clock that a test moves; `pass` lets time go by and everything that it wakes come to rest. */
-function world() {
+function createFixture() {
   const timers = new Map<() => void, number>();
   const held = { now: 0 };
   const { logger, entries } = recordingLogger();
@@ -46,7 +46,7 @@ function broken(): { readonly part: Part; readonly starts: number[]; readonly ca
 
 describe("a part that cannot start", () => {
   it("says why and since when, and works again by itself when the cause is gone", async () => {
-    const { parts, pass, stateOf } = world();
+    const { parts, pass, stateOf } = createFixture();
     const { part, cause } = broken();
     parts.begin(part);
     await pass(60_000);
@@ -57,7 +57,7 @@ describe("a part that cannot start", () => {
   });
 
   it("is tried again after longer and longer pauses, of 15 s at most", async () => {
-    const { parts, pass } = world();
+    const { parts, pass } = createFixture();
     const { part, starts } = broken();
     parts.begin(part);
     await pass(15_500);
@@ -67,14 +67,14 @@ describe("a part that cannot start", () => {
   });
 
   it("is logged once for each reason", async () => {
-    const { parts, pass, entries } = world();
+    const { parts, pass, entries } = createFixture();
     parts.begin(broken().part);
     await pass(600_000);
     expect(entries.filter(([level]) => level === "error")).toHaveLength(1);
   });
 
   it("stops no other part but those that need it, and these wait", async () => {
-    const { parts, pass, stateOf } = world();
+    const { parts, pass, stateOf } = createFixture();
     const { part, cause } = broken();
     let runs = 0;
     parts.begin(part);
@@ -93,7 +93,7 @@ describe("a part that cannot start", () => {
 
 describe("a part that works", () => {
   it("has failed when it does not work later, and is not started a second time", async () => {
-    const { parts, pass, stateOf } = world();
+    const { parts, pass, stateOf } = createFixture();
     const { cause, starts, part } = broken();
     cause.isThere = false;
     const check = (): void => {
@@ -113,7 +113,7 @@ describe("a part that works", () => {
 
 describe("the end", () => {
   it("stops what was started in reverse order, even if one fails", async () => {
-    const { parts, pass } = world();
+    const { parts, pass } = createFixture();
     const stopped: string[] = [];
     for (const name of ["store", "runs", "slack"]) {
       const stop = (): void => {
@@ -128,7 +128,7 @@ describe("the end", () => {
   });
 
   it("does not wait for a start that hangs, and stops what it brings up later", async () => {
-    const { parts, pass } = world();
+    const { parts, pass } = createFixture();
     const { promise, resolve } = Promise.withResolvers<void>();
     let isUp = false;
     parts.begin({
@@ -148,7 +148,7 @@ describe("the end", () => {
 
 describe("a part that does not stop", () => {
   it("is named in the log after 15 s, and one that stops is not", async () => {
-    const { parts, pass, entries } = world();
+    const { parts, pass, entries } = createFixture();
     parts.begin({ name: "store", start: () => {}, stop: async () => await Promise.withResolvers<void>().promise });
     parts.begin({ name: "slack", start: () => {}, stop: async () => {} });
     await pass(0);

@@ -9,8 +9,8 @@ import { writeSettings } from "./settings-files.ts";
 
 describe("createReloadable", () => {
   it("takes over what is good, and says so", async () => {
-    await using world = await begin();
-    const { files, reloadable, entries } = world;
+    await using fixture = await begin();
+    const { files, reloadable, entries } = fixture;
     await edit(files.runbook, "title: Sealed node", "title: A node sleeps");
     await files.change({ access: { people: [{ name: "carol", role: "approver", slack: "U0CAROL" }] } });
     const people = openPeople({ config: reloadable.config.current, env: {}, logger: recordingLogger().logger });
@@ -26,8 +26,8 @@ describe("createReloadable", () => {
   });
 
   it("keeps the last good set of what is bad, takes the rest, and says what is wrong and where", async () => {
-    await using world = await begin();
-    const { files, reloadable, entries } = world;
+    await using fixture = await begin();
+    const { files, reloadable, entries } = fixture;
     await edit(files.runbook, "check: vault.health", "check: vault.helth");
     await files.change({ access: { people: [] } });
     expect(await reloadable.reload()).toBe(false);
@@ -45,8 +45,8 @@ describe("createReloadable", () => {
   });
 
   it("uses the current groups for the gates of runbooks", async () => {
-    await using world = await begin();
-    const { files, reloadable, entries } = world;
+    await using fixture = await begin();
+    const { files, reloadable, entries } = fixture;
     const runbook = files.runbook.replace("sealed-node", "lost-peer");
     await edit(runbook, "do: vault.raft-remove-peer", "do: vault.raft-remove-peer\n    gate: { groups: [dba] }");
     expect(await reloadable.reload()).toBe(false);
@@ -59,8 +59,8 @@ describe("createReloadable", () => {
   });
 
   it("says which changed parts wait for the next start, and not those that are taken over", async () => {
-    await using world = await begin();
-    const { files, reloadable, entries } = world;
+    await using fixture = await begin();
+    const { files, reloadable, entries } = fixture;
     await files.change({ log: { level: "debug" }, access: { people: [] } });
     expect(await reloadable.reload()).toBe(true);
     expect(entries.filter(([level]) => level === "warn")).toEqual([
@@ -69,10 +69,10 @@ describe("createReloadable", () => {
   });
 
   it("warns of a part that was added, though it was not there at the start", async () => {
-    await using world = await begin();
-    await world.files.change({ externalUrl: "https://sealwatch.example.org" });
-    await world.reloadable.reload();
-    expect(world.entries.filter(([level]) => level === "warn").map(([, , facts]) => facts)).toEqual([
+    await using fixture = await begin();
+    await fixture.files.change({ externalUrl: "https://sealwatch.example.org" });
+    await fixture.reloadable.reload();
+    expect(fixture.entries.filter(([level]) => level === "warn").map(([, , facts]) => facts)).toEqual([
       { key: "externalUrl" },
     ]);
   });
@@ -80,8 +80,8 @@ describe("createReloadable", () => {
 
 describe("selfGauges", () => {
   it("says how the last reloads went, and keeps the time of the last good one", async () => {
-    await using world = await begin();
-    const { files, reloadable } = world;
+    await using fixture = await begin();
+    const { files, reloadable } = fixture;
     const gauges = selfGauges(reloadable);
     const read = (name: string): number | undefined =>
       gauges.flatMap((gauge) => (gauge.name === name && "read" in gauge ? [gauge.read()] : []))[0];

@@ -10,16 +10,16 @@ const slack = {} as NonNullable<Config["slack"]>;
 
 /** A program that starts: its readiness, with Slack's state and the time in the test's hands. */
 function starting(config: Pick<Config, "slack">) {
-  const world: { now: number; state: ReturnType<SlackBot["state"]> | undefined } = { now: 0, state: undefined };
+  const fixture: { now: number; state: ReturnType<SlackBot["state"]> | undefined } = { now: 0, state: undefined };
   const ready = createReadiness({
     config,
     bot: () => {
-      const { state } = world;
+      const { state } = fixture;
       return state === undefined ? undefined : { state: () => state };
     },
-    clock: { now: () => world.now },
+    clock: { now: () => fixture.now },
   });
-  return { world, ready };
+  return { fixture, ready };
 }
 
 describe("readiness", () => {
@@ -28,27 +28,27 @@ describe("readiness", () => {
   });
 
   it("waits for Slack's first connection, so that a rolling update always leaves one that Slack can reach", () => {
-    const { world, ready } = starting({ slack });
+    const { fixture, ready } = starting({ slack });
     expect(ready()).toEqual(WAITS);
-    world.state = "connecting";
+    fixture.state = "connecting";
     expect(ready()).toEqual(WAITS);
-    world.state = "connected";
+    fixture.state = "connected";
     expect(ready()).toEqual(READY);
   });
 
   it("waits no longer than ten seconds: the exporter works without Slack", () => {
-    const { world, ready } = starting({ slack });
-    world.now = 9_999;
+    const { fixture, ready } = starting({ slack });
+    fixture.now = 9_999;
     expect(ready()).toEqual(WAITS);
-    world.now = 10_000;
+    fixture.now = 10_000;
     expect(ready()).toEqual(READY);
   });
 
   it("never goes away again, whatever Slack does", () => {
-    const { world, ready } = starting({ slack });
-    world.state = "connected";
+    const { fixture, ready } = starting({ slack });
+    fixture.state = "connected";
     ready();
-    world.state = "connecting";
+    fixture.state = "connecting";
     expect(ready()).toEqual(READY);
   });
 });

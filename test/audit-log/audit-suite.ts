@@ -10,7 +10,7 @@ import type { OpenBaoCluster, OpenBaoNode, ServerProduct } from "../../src/demo/
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { renderPolicy } from "../../src/lib/vault-policy.ts";
 import { createMemoryStore } from "../../src/runs/store/sqlite/open.ts";
-import { broken, createRealWorld, textOf, type RealWorld } from "../actions/real-world.ts";
+import { broken, createRealFixture, textOf, type RealFixture } from "../actions/real-fixture.ts";
 import { call } from "../cli/captured-io.ts";
 import { openBaoForTest } from "../support/openbao.ts";
 import { temporaryDirectory, type TemporaryDirectory } from "../support/temporary-directory.ts";
@@ -29,7 +29,7 @@ type Token = { readonly token: string; readonly accessor: string };
 /** What must hold of a leaked token in the audit log of either product. */
 export function leakedTokenSuite(product: ServerProduct): void {
   let server: OpenBaoCluster;
-  let world: RealWorld;
+  let fixture: RealFixture;
   let node: OpenBaoNode;
   let directory: TemporaryDirectory;
   let tokens: Readonly<Record<(typeof NAMES)[number], Token>>;
@@ -40,7 +40,7 @@ export function leakedTokenSuite(product: ServerProduct): void {
     directory = await temporaryDirectory();
     server = await openBaoForTest({ product, nodes: 1, clusterName: "prod", tls: false, audit: [PLAIN] });
     node = await server.activeNode();
-    world = await createRealWorld(server);
+    fixture = await createRealFixture(server);
     await root("PUT", "sys/mounts/secret", { type: "kv", options: { version: "1" } });
     const policy = 'path "secret/app/*" { capabilities = ["create", "read", "update"] }';
     const children = 'path "auth/token/create-orphan" { capabilities = ["update", "sudo"] }';
@@ -64,7 +64,7 @@ export function leakedTokenSuite(product: ServerProduct): void {
   });
 
   afterAll(async () => {
-    await world[Symbol.asyncDispose]();
+    await fixture[Symbol.asyncDispose]();
     await server[Symbol.asyncDispose]();
     await directory[Symbol.asyncDispose]();
   });
@@ -259,7 +259,7 @@ export function leakedTokenSuite(product: ServerProduct): void {
     };
     const { services, close } = openActionServices(config, { env: {} }, createMemoryStore().runs);
     const signal = new AbortController().signal;
-    const context = { cluster: world.cluster, clock: { now: () => Date.now() }, signal, services };
+    const context = { cluster: fixture.cluster, clock: { now: () => Date.now() }, signal, services };
     expect(await listCheck.read(context, { list: "leaked-ci" })).toMatchObject({
       found: true,
       count: 2,
@@ -267,11 +267,11 @@ export function leakedTokenSuite(product: ServerProduct): void {
       unresolved: 0,
     });
 
-    const revoke = await world.act("vault.revoke-list", { list: "leaked-ci" }, services);
+    const revoke = await fixture.act("vault.revoke-list", { list: "leaked-ci" }, services);
     const facts = await revoke.preconditions();
     expect(broken(facts)).toEqual([]);
     expect(textOf(facts, "living")).toBe("2 of 2 are still valid");
-    await world.whileLying({ method: "PUT", path: /(?:renew|revoke)-accessor/u, answer: "204" }, async () => {
+    await fixture.whileLying({ method: "PUT", path: /(?:renew|revoke)-accessor/u, answer: "204" }, async () => {
       expect(await revoke.perform()).toEqual({ listed: 2, answered: 2, failed: 0 });
     });
     expect(await revoke.probe()).toMatchObject({ verdict: "not-done" });

@@ -9,7 +9,7 @@ const never = new AbortController().signal;
 const dated = (at: number): string => `vault-${new Date(at).toISOString()}.snap`;
 
 /** 1000 backups in ten pages, one every ten minutes up to now, and a `latest` that sorts before them. */
-async function world(nameOf = dated) {
+async function createFixture(nameOf = dated) {
   const bucket = listedBucket(100);
   let now = Date.UTC(2026, 10, 30, 23, 50);
   for (let at = 0; at < 1000; at += 1) bucket.put(nameOf(now - at * 10 * MINUTE), now - at * 10 * MINUTE);
@@ -32,11 +32,11 @@ async function world(nameOf = dated) {
     },
   };
 }
-type World = Awaited<ReturnType<typeof world>>;
+type Fixture = Awaited<ReturnType<typeof createFixture>>;
 
 describe("the listing of a large bucket whose keys sort by time", () => {
   it("reads only the last keys and the pointer, and still counts everything", async () => {
-    const on = await world();
+    const on = await createFixture();
     on.pass(10);
     on.take();
 
@@ -50,7 +50,7 @@ describe("the listing of a large bucket whose keys sort by time", () => {
   });
 
   it("sees within an hour that old backups were removed", async () => {
-    const on = await world();
+    const on = await createFixture();
     for (const name of on.backups().slice(0, 10)) on.objects.delete(name);
     const counts = [];
     for (let taken = 1; taken <= 6; taken += 1) {
@@ -63,14 +63,14 @@ describe("the listing of a large bucket whose keys sort by time", () => {
   });
 
   it("lists everything when all the last keys were removed, and claims none of the older ones unseen", async () => {
-    const on = await world();
+    const on = await createFixture();
     for (const name of on.backups().slice(500)) on.objects.delete(name);
 
     expect(await on.list()).toEqual({ isFull: true, listing: await on.full() });
   });
 
   it("lists everything once the next backup is overdue, because it may have a key that sorts earlier", async () => {
-    const on = await world(
+    const on = await createFixture(
       (at) =>
         `vault-${new Date(at).toLocaleString("de", { timeZone: "UTC", dateStyle: "short", timeStyle: "short" })}.snap`,
     );
@@ -84,14 +84,14 @@ describe("the listing of a large bucket whose keys sort by time", () => {
   });
 
   it("lists everything from the moment a later key has an earlier time", async () => {
-    const on = await world();
+    const on = await createFixture();
     on.put("vault-old.snap", 0);
 
     expect([(await on.list()).isFull, (await on.list()).isFull]).toEqual([true, true]);
   });
 });
 
-type Change = (on: World) => void;
+type Change = (on: Fixture) => void;
 
 const removing =
   (pick: (names: string[]) => string[]): Change =>
@@ -123,7 +123,7 @@ const anyRemoval = fc
 async function agreesWithFullListing(change: fc.Arbitrary<Change>, part: (listing: BackupListing) => unknown) {
   let incremental = 0;
   const agrees = fc.asyncProperty(fc.array(change, { minLength: 1, maxLength: 8 }), async (changes) => {
-    const on = await world();
+    const on = await createFixture();
     for (const apply of changes) {
       apply(on);
       const { listing, isFull } = await on.list();

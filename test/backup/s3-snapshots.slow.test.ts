@@ -41,7 +41,7 @@ describeWith(["moto"], "snapshots in a bucket of a real S3 server", () => {
       }),
   });
 
-  const world = async (endpoint = moto.endpoint) => {
+  const createFixture = async (endpoint = moto.endpoint) => {
     buckets += 1;
     const Bucket = `snapshots-${buckets}`;
     await moto.createBucket(Bucket);
@@ -62,7 +62,7 @@ describeWith(["moto"], "snapshots in a bucket of a real S3 server", () => {
   };
 
   it("keeps a whole snapshot below the prefix, and finds it again", async () => {
-    const on = await world();
+    const on = await createFixture();
     const saved = await on.save(inPieces(FILE, 50));
     expect(saved).toMatchObject({ bytes: FILE.length, index: 41 });
     expect((await on.read()).equals(FILE)).toBe(true);
@@ -72,7 +72,7 @@ describeWith(["moto"], "snapshots in a bucket of a real S3 server", () => {
   });
 
   it("sends one of several parts as it is", async () => {
-    const on = await world();
+    const on = await createFixture();
     // Random, so that gzip leaves it at its length: three parts of 16 MiB.
     const file = packSnapshot(snapshotParts(randomBytes(36 * 1024 * 1024)));
     const saved = await on.save(inPieces(file, 1024 * 1024));
@@ -81,14 +81,14 @@ describeWith(["moto"], "snapshots in a bucket of a real S3 server", () => {
   });
 
   it("leaves neither an object nor an upload of a snapshot that was cut off", async () => {
-    const on = await world();
+    const on = await createFixture();
     await expect(on.save(inPieces(FILE.subarray(0, -20), 50))).rejects.toMatchObject({ reason: "invalid-answer" });
     expect(await on.uploads()).toEqual([]);
     expect(await on.place.find("night.snap", { signal })).toBeUndefined();
   });
 
   it("leaves nothing when the server goes away, and passes its failure on", async () => {
-    const on = await world();
+    const on = await createFixture();
     const gone = new FailureError({ reason: "unreachable", retryable: true, message: "cannot read: it went away" });
     const breaking = async function* (): AsyncGenerator<Uint8Array> {
       yield* inPieces(FILE.subarray(0, 60), 10);
@@ -100,7 +100,7 @@ describeWith(["moto"], "snapshots in a bucket of a real S3 server", () => {
   });
 
   it("replaces no object", async () => {
-    const on = await world();
+    const on = await createFixture();
     await moto.client.send(
       new PutObjectCommand({ Bucket: on.Bucket, Key: "vault/night.snap", Body: "somebody else's" }),
     );
@@ -123,7 +123,7 @@ describeWith(["moto"], "snapshots in a bucket of a real S3 server", () => {
   describe.each<Support>(["knows", "ignores", "refuses"])("that %s checksum headers and If-None-Match", (support) => {
     it("keeps a snapshot whose parts have a checksum that the server knows, and finds it again", async () => {
       await using server = await serveS3Proxy(moto.endpoint, support);
-      const on = await world(server.endpoint);
+      const on = await createFixture(server.endpoint);
 
       const saved = await on.save(inPieces(FILE, 50));
 
@@ -136,7 +136,7 @@ describeWith(["moto"], "snapshots in a bucket of a real S3 server", () => {
 
     it("replaces no object that came during the upload", async () => {
       await using server = await serveS3Proxy(moto.endpoint, support);
-      const on = await world(server.endpoint);
+      const on = await createFixture(server.endpoint);
       const overtaken = async function* (): AsyncGenerator<Uint8Array> {
         yield* inPieces(FILE, 50);
         await moto.put(on.Bucket, "vault/night.snap", 3);
@@ -153,7 +153,7 @@ describeWith(["moto"], "snapshots in a bucket of a real S3 server", () => {
     await using server = await serveS3Proxy(moto.endpoint, "knows", async () => {
       await moto.put(on.Bucket, "vault/night.snap", 3);
     });
-    const on = await world(server.endpoint);
+    const on = await createFixture(server.endpoint);
 
     await expect(on.save(inPieces(FILE, 50))).rejects.toThrow("there is an object of this name; choose another name");
 

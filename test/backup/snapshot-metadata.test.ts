@@ -7,7 +7,7 @@ import { createBucket, createLog, ID } from "./take/job.ts";
 const { signal } = new AbortController();
 const ORIGIN = { cluster: "prod", clusterId: ID, node: "vault-0", product: "unknown", version: "", takenAt: 0 };
 
-function world() {
+function createFixture() {
   const [{ storage, objects }, { logger, lines }] = [createBucket(), createLog()];
   const save = async (bytes: number) =>
     await createStoredSnapshots(storage, logger).save("a.snap", inPieces(wholeSnapshot(bytes), 1024), {
@@ -19,7 +19,7 @@ function world() {
 
 describe("the metadata beside a snapshot", () => {
   it("is missing until it is written, and leaves out what the node did not report", async () => {
-    const { save, read } = world();
+    const { save, read } = createFixture();
     expect(await read()).toBeUndefined();
     const { bytes, sha256 } = await save(2000);
     const origin = { takenAt: "1970-01-01T00:00:00.000Z", cluster: "prod", clusterId: ID, node: "vault-0" };
@@ -27,7 +27,7 @@ describe("the metadata beside a snapshot", () => {
   });
 
   it("is replaced when the name of a deleted snapshot is used again", async () => {
-    const { save, read, objects } = world();
+    const { save, read, objects } = createFixture();
     await save(2000);
     objects.delete("vault/a.snap");
     const { sha256 } = await save(3000);
@@ -35,7 +35,7 @@ describe("the metadata beside a snapshot", () => {
   });
 
   it("never replaces another program's file, and the snapshot is saved nevertheless", async () => {
-    const { save, read, objects, lines } = world();
+    const { save, read, objects, lines } = createFixture();
     objects.set("vault/a.snap.json", Buffer.from('{"theirs":true}'));
     await save(2000);
     expect(objects.get("vault/a.snap.json")?.toString()).toBe('{"theirs":true}');

@@ -15,7 +15,7 @@ const FILE = packSnapshot(snapshotParts());
 const { signal } = new AbortController();
 
 describe("snapshots in a directory", () => {
-  const world = async () => {
+  const createFixture = async () => {
     const directory = await temporaryDirectory();
     const target = createSnapshotTarget(new Map([["prod", snapshotsIn(directory.path)]]));
     const save = async (content: AsyncIterable<Uint8Array>, name = "night.snap") =>
@@ -24,7 +24,7 @@ describe("snapshots in a directory", () => {
   };
 
   it("keeps a whole snapshot, for its owner alone, and finds it again", async () => {
-    await using on = await world();
+    await using on = await createFixture();
     const saved = await on.save(inPieces(FILE, 50));
     expect(saved).toMatchObject({ name: "night.snap", bytes: FILE.length, index: 41 });
     expect(await on.files()).toEqual(["night.snap"]);
@@ -35,7 +35,7 @@ describe("snapshots in a directory", () => {
   });
 
   it("leaves nothing of a snapshot that was cut off, and says why", async () => {
-    await using on = await world();
+    await using on = await createFixture();
     await expect(on.save(inPieces(FILE.subarray(0, -30), 50))).rejects.toMatchObject({
       reason: "invalid-answer",
       message: expect.stringMatching(/^cannot keep the snapshot night[.]snap: its gzip is truncated; /u),
@@ -44,7 +44,7 @@ describe("snapshots in a directory", () => {
   });
 
   it("leaves nothing when the server goes away, and passes its failure on", async () => {
-    await using on = await world();
+    await using on = await createFixture();
     const gone = new FailureError({ reason: "unreachable", retryable: true, message: "cannot read: it went away" });
     const breaking = async function* (): AsyncGenerator<Uint8Array> {
       yield* inPieces(FILE.subarray(0, 60), 10);
@@ -55,7 +55,7 @@ describe("snapshots in a directory", () => {
   });
 
   it("has a file under a name that no listing takes for a backup until it is whole", async () => {
-    await using on = await world();
+    await using on = await createFixture();
     const seen: string[][] = [];
     const watched = async function* (): AsyncGenerator<Uint8Array> {
       for await (const piece of inPieces(FILE, 50)) {
@@ -69,7 +69,7 @@ describe("snapshots in a directory", () => {
   });
 
   it("replaces no file, not even one that came meanwhile", async () => {
-    await using on = await world();
+    await using on = await createFixture();
     await on.save(inPieces(FILE, 50));
     await expect(on.save(inPieces(FILE, 50))).rejects.toMatchObject({
       reason: "refused",
@@ -85,20 +85,20 @@ describe("snapshots in a directory", () => {
   });
 
   it.each(["../night.snap", "a/b.snap", ".hidden.snap", ""])("takes no name that leads elsewhere: %p", async (name) => {
-    await using on = await world();
+    await using on = await createFixture();
     await expect(on.save(inPieces(FILE, 50), name)).rejects.toMatchObject({ reason: "refused" });
     await expect(on.target.find("prod", name, { signal })).rejects.toMatchObject({ reason: "refused" });
   });
 
   it("finds nothing where there is nothing, and nothing whole where a file was spoiled", async () => {
-    await using on = await world();
+    await using on = await createFixture();
     expect(await on.target.find("prod", "night.snap", { signal })).toBeUndefined();
     await writeFile(join(on.path, "night.snap"), FILE.subarray(0, -1));
     expect(await on.target.find("prod", "night.snap", { signal })).toBeUndefined();
   });
 
   it("says what is wrong with the destination", async () => {
-    await using on = await world();
+    await using on = await createFixture();
     await expect(on.target.save("staging", "a.snap", inPieces(FILE, 50), { signal })).rejects.toMatchObject({
       reason: "refused",
       message: expect.stringContaining("clusters[].backups"),
@@ -114,7 +114,7 @@ describe("snapshots in a directory", () => {
   });
 
   it("stops on abort, and leaves nothing", async () => {
-    await using on = await world();
+    await using on = await createFixture();
     const abort = new AbortController();
     const endless = async function* (): AsyncGenerator<Uint8Array> {
       yield* inPieces(FILE.subarray(0, 60), 10);

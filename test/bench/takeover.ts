@@ -8,7 +8,7 @@ import { waitFor } from "../../src/demo/wait-for.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
 import { Secret } from "../../src/lib/secret.ts";
 import { openPostgresStore } from "../../src/runs/store/postgres/open.ts";
-import { createChaosService } from "../acceptance/chaos/chaos-world.ts";
+import { createChaosService } from "../acceptance/chaos/chaos-fixture.ts";
 import { startCountingVault } from "../acceptance/chaos/counting-vault.ts";
 import { startRunner, type RunnerProcess } from "../acceptance/chaos/runner-process.ts";
 import { ROLE, startPostgresql } from "../support/postgresql.ts";

@@ -1,6 +1,6 @@
 import { expect, it } from "@jest/globals";
 import { restartWithoutKey, unsealAfterRotation } from "./after-rotation.ts";
-import type { World } from "./world.ts";
+import type { ChaosFixture } from "./fixture.ts";
 
 const LACKS_KEY =
   '[ERROR] core: error performing key upgrades: error="error reloading root key: failed to read root key path: no decryption key available for term 3"';
@@ -14,7 +14,7 @@ it("unseals a node that sealed itself after a rotation, and leaves one that is s
   ].map((node) => ({ ...node, log: async () => node.text, unseal: async () => unsealed.push(node.name) }));
   const cluster = { nodes, call: async ({ sealed }: { sealed: boolean }) => ({ body: { sealed } }) };
 
-  expect(await unsealAfterRotation({ cluster } as unknown as World)).toEqual(["vault-2"]);
+  expect(await unsealAfterRotation({ cluster } as unknown as ChaosFixture)).toEqual(["vault-2"]);
   expect(unsealed).toEqual(["vault-2"]);
 });
 
@@ -30,6 +30,6 @@ it("restarts a standby that lacks the leader's key, and no other node", async ()
   });
   const cluster = { nodes, call: async (node: unknown) => node };
 
-  expect(await restartWithoutKey({ cluster } as unknown as World)).toEqual(["vault-1"]);
+  expect(await restartWithoutKey({ cluster } as unknown as ChaosFixture)).toEqual(["vault-1"]);
   expect(steps).toEqual(["kill vault-1", "start vault-1", "unseal vault-1"]);
 });

@@ -1,7 +1,7 @@
 /* What a rotation of the keyring does to the servers if a fault cuts it off. The alerts that follow are true. */
 import { nodesWithoutKey } from "../troubles/cut-rotation.ts";
 import { restart } from "../troubles/operator.ts";
-import type { World } from "./world.ts";
+import type { ChaosFixture } from "./fixture.ts";
 
 /**
  * A node that takes over after a rotation of the keyring was cut off may be unable to read the new key. It then seals
@@ -11,7 +11,7 @@ const LACKS_KEY = "error performing key upgrades";
 const LAST_LINES = 50;
 
 /** Unseals the nodes that sealed themselves for that reason, as their key holders would, and gives their names. */
-export async function unsealAfterRotation({ cluster }: Pick<World, "cluster">): Promise<readonly string[]> {
+export async function unsealAfterRotation({ cluster }: Pick<ChaosFixture, "cluster">): Promise<readonly string[]> {
   const names: string[] = [];
   for (const node of cluster.nodes) {
     const { body } = await cluster.call(node, "GET", "sys/seal-status");
@@ -25,7 +25,7 @@ export async function unsealAfterRotation({ cluster }: Pick<World, "cluster">): 
 }
 
 /** Restarts the standbys that lack the leader's key, as the problem `missing-key` advises, and gives their names. */
-export async function restartWithoutKey({ cluster }: Pick<World, "cluster">): Promise<readonly string[]> {
+export async function restartWithoutKey({ cluster }: Pick<ChaosFixture, "cluster">): Promise<readonly string[]> {
   const nodes = await nodesWithoutKey(cluster);
   for (const node of nodes) await restart(node);
   return nodes.map(({ name }) => name);

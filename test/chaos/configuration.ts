@@ -2,7 +2,7 @@ import { copyFile, mkdir, writeFile } from "node:fs/promises";
 import { userInfo } from "node:os";
 import { join } from "node:path";
 import { packageRoot } from "../../src/lib/package/files.ts";
-import { PEOPLE } from "../acceptance/night-world.ts";
+import { PEOPLE } from "../acceptance/night-fixture.ts";
 import { ROLE } from "../support/postgresql.ts";
 
 export const CHANNEL = "C0VAULT";

@@ -1,10 +1,10 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { StandInMessage } from "../../src/demo/slack/workspace.ts";
 import { ACTIONS, BLOCKS } from "../../src/slack/ids.ts";
-import { PEOPLE } from "../acceptance/night-world.ts";
+import { PEOPLE } from "../acceptance/night-fixture.ts";
 import { buttonsOf } from "../acceptance/rolling/scripted-people.ts";
 import type { Dice } from "../support/dice.ts";
-import type { World } from "./world.ts";
+import type { ChaosFixture } from "./fixture.ts";
 
 /** A token that people paste where they should not. */
 export const PASTED = "hvs.CAESIPASTEDbyMISTAKEpastedBYmistakePASTED00";
@@ -34,7 +34,7 @@ export type Crowd = {
 };
 
 /** All four people press whatever they see, whether they may or not, also in messages that have changed since. */
-export function callCrowd(world: World, dice: Dice, onClick: () => void): Crowd {
+export function callCrowd(fixture: ChaosFixture, dice: Dice, onClick: () => void): Crowd {
   const ending = new AbortController();
   const repeat = async (act: () => Promise<void>, pauseMs: number): Promise<void> => {
     while (!ending.signal.aborted) {
@@ -44,9 +44,9 @@ export function callCrowd(world: World, dice: Dice, onClick: () => void): Crowd 
     }
   };
   const working = [
-    repeat(async () => await startRun(world, dice), 6000),
+    repeat(async () => await startRun(fixture, dice), 6000),
     ...Object.values(PEOPLE).map(
-      async (person) => await repeat(async () => await press({ world, dice, person, onClick }), 1500),
+      async (person) => await repeat(async () => await press({ fixture, dice, person, onClick }), 1500),
     ),
   ];
   return {
@@ -57,7 +57,7 @@ export function callCrowd(world: World, dice: Dice, onClick: () => void): Crowd 
   };
 }
 
-async function startRun({ slack, store, asRoot }: World, dice: Dice): Promise<void> {
+async function startRun({ slack, store, asRoot }: ChaosFixture, dice: Dice): Promise<void> {
   const open = await store.runs.list({ open: true, limit: 100 });
   if (open.filter(({ summary }) => summary.runbook === "change").length >= MOST_OPEN_RUNS) return;
   await asRoot("POST", "auth/lent/login", { role_id: "client" });
@@ -65,17 +65,22 @@ async function startRun({ slack, store, asRoot }: World, dice: Dice): Promise<vo
   await slack.as(starter).slash("/vault", `runbook change ${dice.chance(0.05) ? PASTED : "prod"}`);
 }
 
-type Hand = { readonly world: World; readonly dice: Dice; readonly person: string; readonly onClick: () => void };
+type Hand = {
+  readonly fixture: ChaosFixture;
+  readonly dice: Dice;
+  readonly person: string;
+  readonly onClick: () => void;
+};
 
 async function press(hand: Hand): Promise<void> {
-  const { world, dice, person, onClick } = hand;
-  const buttons = world.slack.messages().flatMap(buttonsIn).slice(-40);
+  const { fixture, dice, person, onClick } = hand;
+  const buttons = fixture.slack.messages().flatMap(buttonsIn).slice(-40);
   const wanted = buttons.filter(({ action }) => dice.chance(URGES[action] ?? 0));
   if (wanted.length === 0) return;
   const { message, action, value } = dice.pick(wanted);
   await delay(dice.between(0, 2500));
   onClick();
-  await world.slack.as(person).click(message, action, value);
+  await fixture.slack.as(person).click(message, action, value);
   await delay(800);
   await fillForms(hand);
 }
@@ -84,7 +89,7 @@ function buttonsIn(message: StandInMessage) {
   return buttonsOf(message).map((button) => ({ message, ...button }));
 }
 
-async function fillForms({ world: { slack }, dice, person }: Hand): Promise<void> {
+async function fillForms({ fixture: { slack }, dice, person }: Hand): Promise<void> {
   const answers = {
     [BLOCKS.phrase]: dice.chance(0.9) ? "prod" : "stage",
     [BLOCKS.reason]: dice.chance(0.9) ? "I looked at the node myself" : `the token was ${PASTED}`,

@@ -6,7 +6,7 @@ import { said, summary } from "../runs/store/run-fixtures.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { PASTED } from "./crowd.ts";
 import { checkRecords, checkSettled } from "./promises.ts";
-import type { World } from "./world.ts";
+import type { ChaosFixture } from "./fixture.ts";
 
 const SHARE = "a share of the key";
 const READ = { type: "request", request: { operation: "read", path: "sys/key-status" } };
@@ -17,14 +17,14 @@ async function findingsIn({ log = "", posted = "", note = "", audit = READ as ob
   await writeFile(join(directory.path, "audit-file-a.log"), `${JSON.stringify(audit)}\n{"type":"requ`);
   const { runs } = createMemoryStore();
   await runs.append("R1", 0, [said(note)], summary());
-  const world = {
+  const fixture = {
     env: {},
     cluster: { nodes: [{ directory: directory.path }], rootToken: "the root token", unsealKeys: [SHARE] },
     store: { runs: isTampered ? { ...runs, verify: async () => 1 } : runs },
     replicas: [{ output: () => log }],
     slack: { payloads: () => [{ text: posted }] },
   };
-  return (await checkRecords(world as unknown as World)).findings;
+  return (await checkRecords(fixture as unknown as ChaosFixture)).findings;
 }
 
 describe("the chaos run's check of records", () => {
@@ -48,9 +48,9 @@ describe("the chaos run's check of records", () => {
 describe("the chaos run's check of a cluster at rest", () => {
   it("finds an alert without a card, and one that still fires", async () => {
     const prometheus = { alerts: async () => [{ labels: { alertname: "VaultNodeSealed" } }] };
-    const world = { store: createMemoryStore(), slack: { messages: () => [] }, prometheus };
+    const fixture = { store: createMemoryStore(), slack: { messages: () => [] }, prometheus };
 
-    expect(await checkSettled(world as unknown as World, ["Flood0Alert"])).toEqual([
+    expect(await checkSettled(fixture as unknown as ChaosFixture, ["Flood0Alert"])).toEqual([
       "P6: the alert Flood0Alert has 0 cards",
       "P8: VaultNodeSealed fires on a healthy cluster",
     ]);

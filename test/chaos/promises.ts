@@ -1,4 +1,4 @@
-/* The promises that can be checked from what the world recorded. Each finding begins with the number of its promise. */
+/* The promises that can be checked from what the fixture recorded. Each finding begins with the number of its promise. */
 import { createReadStream, existsSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
@@ -9,7 +9,7 @@ import { CHANGES } from "./configuration.ts";
 import { PASTED } from "./crowd.ts";
 import { checkCalls, type Journals, type ReceivedChange } from "./check-calls.ts";
 import type { Replica } from "./replica.ts";
-import type { World } from "./world.ts";
+import type { ChaosFixture } from "./fixture.ts";
 
 const SCRAPE_TIMEOUT_S = 10;
 const BACKLOG_MS = 2000;
@@ -53,16 +53,16 @@ async function scrape({ address }: Replica): Promise<string | undefined> {
 }
 
 /** What must hold at any moment, whatever is broken. */
-export async function checkRecords(world: World) {
+export async function checkRecords(fixture: ChaosFixture) {
   // The audit logs first: an attempt is stored before its call, so the journals then have it.
-  const { changes, denied } = await readAuditLogs(world);
-  const journals = await waitFor("the journals", async () => await readJournals(world));
+  const { changes, denied } = await readAuditLogs(fixture);
+  const journals = await waitFor("the journals", async () => await readJournals(fixture));
   const findings = [
     ...checkCalls(changes, journals),
-    ...leaks(world, journals),
+    ...leaks(fixture, journals),
     ...[...denied].map((path) => `P10: the printed policy does not allow ${path}`),
-    ...(await waitFor("the chains", async () => await brokenChains(world, journals))),
-    ...crashes(world),
+    ...(await waitFor("the chains", async () => await brokenChains(fixture, journals))),
+    ...crashes(fixture),
   ];
   return { findings, changes, journals };
 }
@@ -74,7 +74,7 @@ type AuditLine = {
   readonly request: { readonly operation: string; readonly path: string };
 };
 
-async function readAuditLogs({ cluster }: World) {
+async function readAuditLogs({ cluster }: ChaosFixture) {
   const changes: ReceivedChange[] = [];
   const denied = new Set<string>();
   // A node that has never led has no log.
@@ -102,20 +102,20 @@ function parseLine(line: string): AuditLine | undefined {
   }
 }
 
-async function readJournals({ store }: World): Promise<Journals> {
+async function readJournals({ store }: ChaosFixture): Promise<Journals> {
   const ids = (await store.runs.list({ limit: 10_000 })).map(({ id }) => id);
   const read = async (id: string) => [id, (await store.runs.read(id)).map(({ event }) => event)] as const;
   return new Map(await Promise.all(ids.map(read)));
 }
 
-async function brokenChains({ store }: World, journals: Journals): Promise<readonly string[]> {
+async function brokenChains({ store }: ChaosFixture, journals: Journals): Promise<readonly string[]> {
   const broken: string[] = [];
   for (const id of journals.keys())
     if ((await store.runs.verify(id)) !== undefined) broken.push(`P11: the chain of ${id} is broken`);
   return broken;
 }
 
-function leaks({ replicas, slack, cluster, env }: World, journals: Journals): readonly string[] {
+function leaks({ replicas, slack, cluster, env }: ChaosFixture, journals: Journals): readonly string[] {
   const outputs = {
     "the log": replicas.map((replica) => replica.output()).join("\n"),
     Slack: JSON.stringify(slack.payloads()),
@@ -127,7 +127,7 @@ function leaks({ replicas, slack, cluster, env }: World, journals: Journals): re
     .map(([output]) => `P3: there is a secret in ${output}`);
 }
 
-function crashes({ replicas }: World): readonly string[] {
+function crashes({ replicas }: ChaosFixture): readonly string[] {
   const lines = replicas.flatMap(
     (replica) => replica.output().match(/.*(?:unhandled|uncaught|TypeError|RangeError).*/giu) ?? [],
   );
@@ -135,21 +135,21 @@ function crashes({ replicas }: World): readonly string[] {
 }
 
 /** What must come true once nothing is broken and the people rest. Gives what is still wrong after four minutes. */
-export async function checkIdle(world: World, flooded: readonly string[]): Promise<readonly string[]> {
+export async function checkIdle(fixture: ChaosFixture, flooded: readonly string[]): Promise<readonly string[]> {
   let findings: readonly string[] = ["the store cannot be read"];
   const isSettled = async (): Promise<true | undefined> => {
-    findings = await checkSettled(world, flooded);
+    findings = await checkSettled(fixture, flooded);
     return findings.length === 0 || undefined;
   };
   await waitFor("calm", isSettled, { timeoutMs: SETTLING_MS, everyMs: 2000 }).catch(() => undefined);
   return findings;
 }
 
-export async function checkSettled(world: World, flooded: readonly string[]): Promise<readonly string[]> {
-  return [...(await untrueRuns(world)), ...lostAlerts(world, flooded), ...(await noise(world))];
+export async function checkSettled(fixture: ChaosFixture, flooded: readonly string[]): Promise<readonly string[]> {
+  return [...(await untrueRuns(fixture)), ...lostAlerts(fixture, flooded), ...(await noise(fixture))];
 }
 
-async function untrueRuns({ store, slack }: World): Promise<readonly string[]> {
+async function untrueRuns({ store, slack }: ChaosFixture): Promise<readonly string[]> {
   const findings: string[] = [];
   for (const { id } of await store.runs.list({ limit: 10_000 })) {
     const run = await loadRun(store, id);
@@ -160,7 +160,7 @@ async function untrueRuns({ store, slack }: World): Promise<readonly string[]> {
   return findings;
 }
 
-function lostAlerts({ slack }: World, flooded: readonly string[]): readonly string[] {
+function lostAlerts({ slack }: ChaosFixture, flooded: readonly string[]): readonly string[] {
   const cards = slack.messages().filter(({ threadTs }) => threadTs === undefined);
   return flooded.flatMap((name) => {
     // By its title, because the card of a run names the firing alerts too.
@@ -169,6 +169,6 @@ function lostAlerts({ slack }: World, flooded: readonly string[]): readonly stri
   });
 }
 
-async function noise({ prometheus }: World): Promise<readonly string[]> {
+async function noise({ prometheus }: ChaosFixture): Promise<readonly string[]> {
   return (await prometheus.alerts()).map(({ labels }) => `P8: ${labels["alertname"]} fires on a healthy cluster`);
 }

@@ -15,7 +15,7 @@ import { callCrowd } from "./crowd.ts";
 import { chooseFaults } from "./faults.ts";
 import { checkIdle, checkRecords, keepScraping } from "./promises.ts";
 import { SCENARIOS } from "./scenarios.ts";
-import { startWorld } from "./world.ts";
+import { startChaosFixture } from "./fixture.ts";
 
 const Options = z.object({
   minutes: z.coerce.number().positive().default(10),
@@ -37,7 +37,7 @@ const newDice = () => createDice(dice.below(2 ** 32));
 const say = (line: string): void => void process.stdout.write(`${new Date().toISOString().slice(11, 19)}  ${line}\n`);
 
 say(`${minutes} minutes on ${product}, seed ${seed}`);
-await using world = await startWorld(product);
+await using fixture = await startChaosFixture(product);
 const endAt = performance.now() + minutes * 60_000;
 const findings = new Set<string>();
 const flooded: string[] = [];
@@ -46,7 +46,7 @@ const goesOn = (): boolean => findings.size === 0 && performance.now() < endAt;
 const note = (found: readonly string[]): void => found.forEach((finding) => findings.add(finding));
 
 const ending = new AbortController();
-const scraping = world.replicas.map(async (replica) => {
+const scraping = fixture.replicas.map(async (replica) => {
   await keepScraping(replica, ending.signal, (finding) => {
     counts.scrapes += 1;
     if (finding !== undefined) findings.add(finding);
@@ -55,10 +55,10 @@ const scraping = world.replicas.map(async (replica) => {
 do {
   await storm();
   say("calm");
-  for (const name of await unsealAfterRotation(world))
+  for (const name of await unsealAfterRotation(fixture))
     say(`${name} had sealed itself after a rotation, and is unsealed`);
-  for (const name of await restartWithoutKey(world)) say(`${name} lacked a key after a rotation, and is restarted`);
-  note(await checkIdle(world, flooded));
+  for (const name of await restartWithoutKey(fixture)) say(`${name} lacked a key after a rotation, and is restarted`);
+  note(await checkIdle(fixture, flooded));
   if (goesOn()) await runScenario();
 } while (goesOn());
 ending.abort();
@@ -66,15 +66,15 @@ await Promise.all(scraping);
 await report();
 
 async function storm(): Promise<void> {
-  const crowd = callCrowd(world, newDice(), () => (counts.clicks += 1));
+  const crowd = callCrowd(fixture, newDice(), () => (counts.clicks += 1));
   for (let round = 0; round < ROUNDS && goesOn(); round += 1) {
     // People get something done between two rounds.
     await delay(10_000);
     const faults = chooseFaults(dice);
     say(faults.map(([name]) => name).join("; "));
     counts.faults += faults.length;
-    await Promise.all(faults.map(async ([, fault]) => await fault({ world, dice: newDice(), flooded })));
-    note((await checkRecords(world)).findings);
+    await Promise.all(faults.map(async ([, fault]) => await fault({ fixture, dice: newDice(), flooded })));
+    note((await checkRecords(fixture)).findings);
   }
   await crowd.dismiss();
 }
@@ -84,13 +84,13 @@ async function runScenario(): Promise<void> {
   const [name = "", scenario] = scenarios[counts.scenarios % scenarios.length] ?? [];
   say(name);
   counts.scenarios += 1;
-  await scenario?.({ world, dice: newDice(), flooded }).catch((error: unknown) =>
+  await scenario?.({ fixture, dice: newDice(), flooded }).catch((error: unknown) =>
     findings.add(`${name}: ${String(error)}`),
   );
 }
 
 async function report(): Promise<void> {
-  const { findings: last, changes, journals } = await checkRecords(world);
+  const { findings: last, changes, journals } = await checkRecords(fixture);
   note(last);
   if (changes.length === 0) findings.add("no change reached a node, so nothing was proven of P1 and P2");
   const takeovers = [...journals.values()].flat().filter(({ type }) => type === "DriverChanged").length;
@@ -104,16 +104,16 @@ async function report(): Promise<void> {
 
   const folder = join(packageRoot, ".cache", "chaos", String(seed));
   await mkdir(folder, { recursive: true });
-  for (const [index, { output }] of world.replicas.entries())
+  for (const [index, { output }] of fixture.replicas.entries())
     await writeFile(join(folder, `replica-${index}.log`), output());
-  for (const { name, log } of world.cluster.nodes) await writeFile(join(folder, `${name}.log`), await log());
-  const outbox = await world.store.outbox.due(Number.MAX_SAFE_INTEGER, 1000);
+  for (const { name, log } of fixture.cluster.nodes) await writeFile(join(folder, `${name}.log`), await log());
+  const outbox = await fixture.store.outbox.due(Number.MAX_SAFE_INTEGER, 1000);
   const records = {
     journals: Object.fromEntries(journals),
     changes,
     outbox,
-    messages: world.slack.messages(),
-    calls: world.slack.calls(),
+    messages: fixture.slack.messages(),
+    calls: fixture.slack.calls(),
   };
   await writeFile(join(folder, "records.json"), JSON.stringify(records));
   for (const finding of findings) say(`BROKEN ${finding}`);

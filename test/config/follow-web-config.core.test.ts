@@ -33,8 +33,8 @@ async function begin(text: string) {
 
 describeWith(["openssl"], "a followed web configuration", () => {
   it("is loaded anew when its file changed, and not when nothing did", async () => {
-    await using world = await begin(`basic_auth_users:\n  a: ${HASH}\n`);
-    const { access, file } = world;
+    await using fixture = await begin(`basic_auth_users:\n  a: ${HASH}\n`);
+    const { access, file } = fixture;
     const first = access.current();
     await access.freshen();
     expect(access.current()).toBe(first);
@@ -46,8 +46,8 @@ describeWith(["openssl"], "a followed web configuration", () => {
   });
 
   it("is loaded anew when a certificate changed, though its file did not", async () => {
-    await using world = await begin(TLS);
-    const { access, path } = world;
+    await using fixture = await begin(TLS);
+    const { access, path } = fixture;
     const before = access.current().tls?.certificate;
 
     await copyFile(path("second.key"), path("server.key"));
@@ -59,8 +59,8 @@ describeWith(["openssl"], "a followed web configuration", () => {
   });
 
   it("is loaded anew when a file changed and kept its size and its time", async () => {
-    await using world = await begin(`basic_auth_users:\n  a: ${HASH}\n`);
-    const { access, file } = world;
+    await using fixture = await begin(`basic_auth_users:\n  a: ${HASH}\n`);
+    const { access, file } = fixture;
     await utimes(file, 1, 1);
     await access.freshen();
 
@@ -72,8 +72,8 @@ describeWith(["openssl"], "a followed web configuration", () => {
   });
 
   it("keeps the last good one while a file is bad, says so once, and takes it when it is good again", async () => {
-    await using world = await begin(`basic_auth_users:\n  a: ${HASH}\n`);
-    const { access, file, complaints } = world;
+    await using fixture = await begin(`basic_auth_users:\n  a: ${HASH}\n`);
+    const { access, file, complaints } = fixture;
 
     await writeFile(file, "basic_auth_users: [\n");
     await access.freshen();
@@ -91,8 +91,8 @@ describeWith(["openssl"], "a followed web configuration", () => {
   });
 
   it("keeps a certificate that is half renewed, and finds the other half though no known file changed", async () => {
-    await using world = await begin(TLS);
-    const { access, path, file, pass } = world;
+    await using fixture = await begin(TLS);
+    const { access, path, file, pass } = fixture;
     await writeFile(file, TLS.replaceAll("server.", "third."));
     await access.freshen();
     expect(access.status().successful).toBe(false);
@@ -111,37 +111,37 @@ describeWith(["openssl"], "a followed web configuration", () => {
     const clients = "  client_auth_type: RequireAnyClientCert\n  client_allowed_sans: [prometheus]\n";
     const [users, limit] = [`basic_auth_users:\n  a: ${HASH}\n`, "rate_limit: { interval: 1s, burst: 5 }\n"];
     for (const text of [users, limit, TLS + clients]) {
-      await using world = await begin(text);
-      const whole = world.access.current();
+      await using fixture = await begin(text);
+      const whole = fixture.access.current();
       for (const cut of [0, ...[...text.trimEnd().matchAll(/\n/gu)].map(({ index }) => index)]) {
-        await writeFile(world.file, text.slice(0, cut));
-        expect((await world.access.reload()).ok).toBe(false);
-        expect(world.access.current()).toBe(whole);
+        await writeFile(fixture.file, text.slice(0, cut));
+        expect((await fixture.access.reload()).ok).toBe(false);
+        expect(fixture.access.current()).toBe(whole);
       }
     }
   });
 
   it("lets nobody in more easily because its file is gone", async () => {
-    await using world = await begin(`basic_auth_users:\n  a: ${HASH}\n`);
-    await rm(world.file);
+    await using fixture = await begin(`basic_auth_users:\n  a: ${HASH}\n`);
+    await rm(fixture.file);
 
-    await world.access.freshen();
+    await fixture.access.freshen();
 
-    expect([...world.access.current().users.keys()]).toEqual(["a"]);
-    expect(world.complaints()).toEqual(["web.yaml:1:1: cannot be read (ENOENT) (unreadable)"]);
+    expect([...fixture.access.current().users.keys()]).toEqual(["a"]);
+    expect(fixture.complaints()).toEqual(["web.yaml:1:1: cannot be read (ENOENT) (unreadable)"]);
   });
 
   it.each([
     { name: "TLS is taken out", text: "{}" },
     { name: "clients are to be asked for certificates", text: `${TLS}  client_auth_type: RequireAnyClientCert\n` },
   ])("refuses what it cannot do while it runs, rather than to ignore it: $name", async ({ text }) => {
-    await using world = await begin(TLS);
-    await writeFile(world.file, text);
+    await using fixture = await begin(TLS);
+    await writeFile(fixture.file, text);
 
-    expect((await world.access.reload()).ok).toBe(false);
+    expect((await fixture.access.reload()).ok).toBe(false);
 
-    expect(world.access.current().tls?.clientAuth).toBe("none");
-    expect(world.complaints()).toEqual([
+    expect(fixture.access.current().tls?.clientAuth).toBe("none");
+    expect(fixture.complaints()).toEqual([
       "web.yaml:1:1: TLS itself, and whether clients are asked for certificates, change only at the next start; restart (needs-restart)",
     ]);
   });

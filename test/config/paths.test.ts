@@ -52,7 +52,7 @@ describe("a relative path", () => {
   const TOKEN = `clusters: [{ ${CLUSTER}, token: { file: secrets/token } }]\n`;
 
   it("counts from the configuration's file", async () => {
-    await using world = await machine({
+    await using fixture = await machine({
       "~/etc/c.yaml": `clusters: [{ ${CLUSTER}, token: { file: token }, backups: [{ name: b, directory: ../backups }] }]
 store: { path: runs.db }
 runbooks: { directory: . }
@@ -60,7 +60,7 @@ exporter: { webConfigFile: web.yaml }`,
       "~/etc/token": "t",
       "~/backups/a.snap": "",
     });
-    expect((await world.load()).config).toMatchObject({
+    expect((await fixture.load()).config).toMatchObject({
       clusters: [{ token: { file: "~/etc/token" }, backups: [{ directory: "~/backups" }] }],
       store: { path: "~/etc/runs.db" },
       runbooks: { directory: "~/etc" },
@@ -69,15 +69,15 @@ exporter: { webConfigFile: web.yaml }`,
   });
 
   it("does so too when a wrong part is left out", async () => {
-    await using world = await machine({ "~/etc/c.yaml": `${TOKEN}log: 3`, "~/etc/secrets/token": "t" });
-    expect((await world.load()).config?.clusters[0]?.token).toEqual({ file: "~/etc/secrets/token" });
+    await using fixture = await machine({ "~/etc/c.yaml": `${TOKEN}log: 3`, "~/etc/secrets/token": "t" });
+    expect((await fixture.load()).config?.clusters[0]?.token).toEqual({ file: "~/etc/secrets/token" });
   });
 
   it.each(["token", "not-the-token-yet"])(
     "is taken from the current folder when only that has secrets/%s",
     async (name) => {
-      await using world = await machine({ "~/etc/c.yaml": TOKEN, [`~/here/secrets/${name}`]: "t" });
-      const { config, said } = await world.load();
+      await using fixture = await machine({ "~/etc/c.yaml": TOKEN, [`~/here/secrets/${name}`]: "t" });
+      const { config, said } = await fixture.load();
       expect(config?.clusters[0]?.token).toEqual({ file: "~/here/secrets/token" });
       expect(said).toContain(
         "secrets/token is taken from the current folder, but from any other it means ~/etc/secrets/token; write ~/here/secrets/token",
@@ -86,21 +86,21 @@ exporter: { webConfigFile: web.yaml }`,
   );
 
   it("says which one is used when it is in both places", async () => {
-    await using world = await machine({
+    await using fixture = await machine({
       "~/etc/c.yaml": TOKEN,
       "~/etc/secrets/token": "a",
       "~/here/secrets/token": "b",
     });
-    expect((await world.load()).said).toEqual([
+    expect((await fixture.load()).said).toEqual([
       expect.stringContaining("~/etc/secrets/token is used, not ~/here/secrets/token of the current folder"),
     ]);
     process.chdir("../etc");
-    expect((await world.load()).said).toEqual([]);
+    expect((await fixture.load()).said).toEqual([]);
   });
 
   it("in a variable counts from the current folder", async () => {
-    await using world = await machine({ "~/etc/c.yaml": PLAIN, "~/etc/ca.pem": "" });
-    expect((await world.load({ env: { VAULT_CACERT: "ca.pem" } })).config?.clusters[0]?.tls.caFile).toBe(
+    await using fixture = await machine({ "~/etc/c.yaml": PLAIN, "~/etc/ca.pem": "" });
+    expect((await fixture.load({ env: { VAULT_CACERT: "ca.pem" } })).config?.clusters[0]?.tls.caFile).toBe(
       "~/here/ca.pem",
     );
   });
@@ -123,21 +123,21 @@ describe("a relative store.path", () => {
   const RELATIVE = `${PLAIN}store: { path: runs.db }`;
 
   it("keeps a store in the current folder, even when another lies beside the configuration", async () => {
-    await using world = await machine({ "~/etc/c.yaml": RELATIVE, "~/etc/runs.db": "", "~/here/runs.db": "" });
-    expect(await world.load()).toMatchObject({
+    await using fixture = await machine({ "~/etc/c.yaml": RELATIVE, "~/etc/runs.db": "", "~/here/runs.db": "" });
+    expect(await fixture.load()).toMatchObject({
       config: { store: { path: "~/here/runs.db" } },
       said: [expect.stringContaining("write ~/here/runs.db")],
     });
   });
 
   it("leads into the current folder when no store can be made beside the configuration", async () => {
-    await using world = await machine({ "~/etc/c.yaml": RELATIVE });
-    expect(await world.store({ readOnly: "~/etc" })).toBe("~/here/runs.db");
+    await using fixture = await machine({ "~/etc/c.yaml": RELATIVE });
+    expect(await fixture.store({ readOnly: "~/etc" })).toBe("~/here/runs.db");
   });
 
   it("is not :memory:", async () => {
-    await using world = await machine({ "~/etc/c.yaml": `${PLAIN}store: { path: ":memory:" }` });
-    expect(await world.store()).toBe(":memory:");
+    await using fixture = await machine({ "~/etc/c.yaml": `${PLAIN}store: { path: ":memory:" }` });
+    expect(await fixture.store()).toBe(":memory:");
   });
 });
 
@@ -150,32 +150,32 @@ describe("without store.path the store", () => {
     { env: { HOME: "~/nonexistent" }, folder: "~/here" },
     { env: {}, folder: "~/here" },
   ])("is in $folder with $env", async ({ env, folder }) => {
-    await using world = await machine({ "~/etc/c.yaml": PLAIN });
-    expect(dirname(await world.store({ env }))).toBe(folder);
+    await using fixture = await machine({ "~/etc/c.yaml": PLAIN });
+    expect(dirname(await fixture.store({ env }))).toBe(folder);
   });
 
   it("is the same however the file is named, and another for another file or another VAULT_ADDR", async () => {
-    await using world = await machine({ "~/etc/c.yaml": PLAIN, "~/etc/staging.yaml": PLAIN });
+    await using fixture = await machine({ "~/etc/c.yaml": PLAIN, "~/etc/staging.yaml": PLAIN });
     const at = async (address: string): Promise<string> =>
-      await world.store({ file: "sealwatch.yaml", env: { HOME: "~/home", VAULT_ADDR: address } });
-    expect(await world.store({ file: "~/etc/c.yaml" })).toBe(await world.store());
+      await fixture.store({ file: "sealwatch.yaml", env: { HOME: "~/home", VAULT_ADDR: address } });
+    expect(await fixture.store({ file: "~/etc/c.yaml" })).toBe(await fixture.store());
     expect(await at("https://a.example/")).toBe(await at("https://a.example"));
-    const files = [await world.store(), await world.store({ file: "~/etc/staging.yaml" })];
+    const files = [await fixture.store(), await fixture.store({ file: "~/etc/staging.yaml" })];
     expect(new Set([...files, await at("https://a.example"), await at("https://b.example")]).size).toBe(4);
   });
 
   it("stays where it was made when a variable names a better directory", async () => {
-    await using world = await machine({ "~/etc/c.yaml": PLAIN });
-    const made = await world.store();
-    await world.write(made);
-    expect(await world.store({ env: { HOME: "~/home", STATE_DIRECTORY: "~/service" } })).toBe(made);
+    await using fixture = await machine({ "~/etc/c.yaml": PLAIN });
+    const made = await fixture.store();
+    await fixture.write(made);
+    expect(await fixture.store({ env: { HOME: "~/home", STATE_DIRECTORY: "~/service" } })).toBe(made);
   });
 
   it("is the sealwatch.db of the current folder when there is one, with a warning", async () => {
-    await using world = await machine({ "~/etc/c.yaml": PLAIN });
-    await world.write(await world.store());
-    await world.write("~/here/sealwatch.db");
-    expect(await world.load()).toMatchObject({
+    await using fixture = await machine({ "~/etc/c.yaml": PLAIN });
+    await fixture.write(await fixture.store());
+    await fixture.write("~/here/sealwatch.db");
+    expect(await fixture.load()).toMatchObject({
       config: { store: { path: "~/here/sealwatch.db" } },
       said: [expect.stringContaining("write store: { path: ~/here/sealwatch.db }")],
     });

@@ -26,7 +26,7 @@ type Operation = {
 };
 
 /** States of three nodes, the last of which is the target: every state for the target, for another, and for all. */
-const WORLDS: readonly { readonly name: string; readonly states: readonly FakeState[] }[] = FAKE_STATES.filter(
+const CLUSTER_STATES: readonly { readonly name: string; readonly states: readonly FakeState[] }[] = FAKE_STATES.filter(
   (state) => state !== "hanging",
 ).flatMap((state) => [
   { name: `the target is ${state}`, states: ["active", "standby", state] },
@@ -125,14 +125,14 @@ export function actionContract(action: Action): void {
 
   it("declares as grants exactly what its calls need of the token for the call", async () => {
     // A configured token's capability check is not a call of the action: a minted one is not checked (actions/policy.ts).
-    const needed = (await callsInEveryWorld(operations))
+    const needed = (await callsInEveryState(operations))
       .flatMap(({ operates }) => operates ?? [])
       .filter(({ path }) => path !== PERMITTED_POLICY.path);
     expect(evaluateWithoutNamespaces(action.grants, needed)).toEqual({ uncovered: [], unused: [] });
   });
 
   it("returns the same values when read twice, in every cluster state", async () => {
-    await forEachCase(WORLDS, async ({ states }) => {
+    await forEachCase(CLUSTER_STATES, async ({ states }) => {
       const fake = createFakeCluster(states);
       const before = await settle(action.preconditions(contextOf(fake), input));
       fake.progress();
@@ -160,7 +160,7 @@ function contract(subject: Check | Action, operations: readonly Operation[]): vo
   });
 
   it("declares as policy exactly what its calls need of the token for reading", async () => {
-    const needed = (await callsInEveryWorld(operations)).flatMap(({ reads }) => reads ?? []);
+    const needed = (await callsInEveryState(operations)).flatMap(({ reads }) => reads ?? []);
     expect(evaluateWithoutNamespaces(subject.policy, needed)).toEqual({ uncovered: [], unused: [] });
   });
 
@@ -240,7 +240,7 @@ export async function settle(promise: Promise<unknown>): Promise<unknown> {
   return await promise.catch((error: unknown) => error);
 }
 
-type Outcome = (typeof WORLDS)[number] & { readonly result: unknown; readonly calls: readonly FakeCall[] };
+type Outcome = (typeof CLUSTER_STATES)[number] & { readonly result: unknown; readonly calls: readonly FakeCall[] };
 
 const cachedOutcomes = new Map<Operation, readonly Outcome[]>();
 
@@ -249,7 +249,7 @@ async function outcomesOf(operation: Operation): Promise<readonly Outcome[]> {
   const cached = cachedOutcomes.get(operation);
   if (cached !== undefined) return cached;
   const outcomes: Outcome[] = [];
-  for (const { name, states } of WORLDS) {
+  for (const { name, states } of CLUSTER_STATES) {
     const fake = createFakeCluster(states);
     outcomes.push({ name, states, result: await settle(operation.ask(contextOf(fake))), calls: fake.calls });
   }
@@ -257,7 +257,7 @@ async function outcomesOf(operation: Operation): Promise<readonly Outcome[]> {
   return outcomes;
 }
 
-async function callsInEveryWorld(operations: readonly Operation[]): Promise<readonly FakeCall[]> {
+async function callsInEveryState(operations: readonly Operation[]): Promise<readonly FakeCall[]> {
   const autoUnsealed = (["vault", "openbao"] as const).map((product) => {
     const fake = createFakeCluster(["active", "standby", "standby"]);
     for (const { name } of fake.cluster.nodes) fake.node(name).recoverySeal = true;

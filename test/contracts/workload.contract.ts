@@ -4,7 +4,7 @@ import { waitFor } from "../../src/demo/wait-for.ts";
 import type { Pod, Workload } from "../../src/kubernetes/workload.ts";
 
 /** The StatefulSet `vault` with three ready pods, a budget that spares one, and self-healers that do nothing. */
-export type WorkloadWorld = {
+export type WorkloadFixture = {
   readonly workload: Workload;
   /** A new pod is not ready until this is called. */
   readonly unseal: (pod: string) => Promise<void>;
@@ -12,22 +12,22 @@ export type WorkloadWorld = {
 
 const options = { signal: new AbortController().signal };
 
-/** What the actions rely on. The tests follow each other on one world, and the last leaves it without pods. */
-export function workloadContract(world: () => WorkloadWorld): void {
+/** The behaviour that the actions rely on. The tests follow each other on one fixture, and the last leaves it without pods. */
+export function workloadContract(fixture: () => WorkloadFixture): void {
   const podWhere = async (name: string, holds: (pod: Pod) => boolean): Promise<Pod> =>
     await waitFor(`the pod ${name} as expected`, async () => {
-      const pod = await world().workload.pod(name, options);
+      const pod = await fixture().workload.pod(name, options);
       return pod !== undefined && holds(pod) ? pod : undefined;
     });
   const untilHealthy = async ({ labels }: Pod, healthy: number) =>
     await waitFor(`${healthy} ready pods in the budget`, async () => {
-      const budgets = await world().workload.budgets(labels, options);
+      const budgets = await fixture().workload.budgets(labels, options);
       return budgets[0]?.healthy === healthy ? budgets : undefined;
     });
-  const evict = async (pod: Pod): Promise<void> => await world().workload.change({ kind: "evict", pod }, options);
+  const evict = async (pod: Pod): Promise<void> => await fixture().workload.change({ kind: "evict", pod }, options);
 
   it("shows the StatefulSet, its pods by ordinal, and a data claim for each", async () => {
-    const { workload } = world();
+    const { workload } = fixture();
     const set = await workload.statefulSet(options);
     expect(set).toMatchObject({ name: "vault", replicas: 3, isObserved: true, claimTemplates: ["data"] });
     const own = { ownerUid: set.uid, revision: set.updateRevision, image: set.image, isTerminating: false };
@@ -38,7 +38,7 @@ export function workloadContract(world: () => WorkloadWorld): void {
   });
 
   it("pauses a rolling update, and gives the strategy back as it was", async () => {
-    const { workload } = world();
+    const { workload } = fixture();
     const before = await workload.statefulSet(options);
     expect(before).toMatchObject({ strategy: "RollingUpdate", pausedFrom: undefined });
     await workload.change({ kind: "pause-rollout", statefulSet: before }, options);
@@ -49,7 +49,7 @@ export function workloadContract(world: () => WorkloadWorld): void {
   });
 
   it("stops each self-healer, and restores its setting", async () => {
-    const { workload } = world();
+    const { workload } = fixture();
     expect(workload.settings.selfHealing).toHaveLength(4);
     for (const healer of workload.settings.selfHealing) {
       const active = await workload.selfHealer(healer, options);
@@ -81,12 +81,12 @@ export function workloadContract(world: () => WorkloadWorld): void {
     // Its status may still be changing, and with it its resourceVersion.
     await waitFor("the eviction", async () => await evict(await podWhere("vault-2", () => true)).then(() => true));
     await podWhere("vault-2", ({ uid }) => uid !== sealed.uid);
-    await world().unseal("vault-2");
+    await fixture().unseal("vault-2");
     await untilHealthy(first, 3);
   });
 
   it("holds a deleted claim while its pod is there, and scaling to 0 keeps the others", async () => {
-    const { workload } = world();
+    const { workload } = fixture();
     const claims = async () => await workload.claims(options);
     const [claim] = (await claims()).filter(({ name }) => name === "data-vault-2");
     if (claim === undefined) throw new Error("vault-2 has no claim");

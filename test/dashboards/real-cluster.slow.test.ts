@@ -23,20 +23,20 @@ describeWith(["openbao", "openssl", "prometheus"], "the dashboards beside OpenBa
 
 function suite(product: ServerProduct): void {
   const resources = new AsyncDisposableStack();
-  let world: WatchedCluster;
+  let fixture: WatchedCluster;
 
   beforeAll(async () => {
-    world = await watchCluster(product, 3, resources);
+    fixture = await watchCluster(product, 3, resources);
   });
 
   afterAll(() => resources.disposeAsync());
 
   /** On a busy machine a scrape may be cut short, so what is expected need only come true soon. */
   const soon = async (check: (view: View) => Promise<void>): Promise<void> =>
-    void (await waitFor("the dashboards", async () => await check(world.view()).then(() => true), { everyMs: 500 }));
+    void (await waitFor("the dashboards", async () => await check(fixture.view()).then(() => true), { everyMs: 500 }));
 
   it("show a healthy cluster as it is, and count nothing twice for two replicas", async () => {
-    await world.finishRun();
+    await fixture.finishRun();
 
     await soon(async (view) => {
       expect(await shown("Cluster", view)).toEqual(["has a leader (green)"]);
@@ -61,8 +61,8 @@ function suite(product: ServerProduct): void {
   });
 
   it("show a sealed node, its run and a lost destination after a leader change", async () => {
-    await world.stepDown();
-    const sealed = await world.makeTrouble();
+    await fixture.stepDown();
+    const sealed = await fixture.makeTrouble();
 
     await soon(async (view) => {
       expect(await shown("Nodes out of service", view)).toEqual(["1 (red)"]);
@@ -86,7 +86,7 @@ function suite(product: ServerProduct): void {
     let waiting = PANELS.flatMap((each) => each.targets.map((target) => ({ ...each, targets: [target] })));
 
     await soon(async (view) => {
-      await world.work(5);
+      await fixture.work(5);
       const responses = await Promise.all(waiting.map(async (each) => await runPanel(each, view)));
       waiting = waiting.filter((each, index) => !hasData(each, responses[index] ?? []));
       expect(Object.fromEntries(waiting.map((each) => [each.title, each.fieldConfig?.defaults.noValue]))).toEqual(
@@ -114,11 +114,11 @@ function suite(product: ServerProduct): void {
   it("offer the cluster and its nodes, and mark the run and the leader change", async () => {
     for (const { templating, annotations } of BOARDS) {
       for (const { name, query } of (templating.list ?? []).filter(({ type }) => type === "query")) {
-        const expected = name === "cluster" ? ["prod"] : world.cluster.nodes.map((node) => node.name);
-        expect(await choices(query as string, world.view())).toEqual(expected);
+        const expected = name === "cluster" ? ["prod"] : fixture.cluster.nodes.map((node) => node.name);
+        expect(await choices(query as string, fixture.view())).toEqual(expected);
       }
       const marks = (annotations.list ?? []).map(
-        async ({ expr = "", titleFormat = "" }) => await runQuery({ expr, legendFormat: titleFormat }, world.view()),
+        async ({ expr = "", titleFormat = "" }) => await runQuery({ expr, legendFormat: titleFormat }, fixture.view()),
       );
       expect((await Promise.all(marks)).flat().map(({ name }) => name)).toEqual(
         expect.arrayContaining(["A run of sealed-node is open", "The active node changed"]),
@@ -127,7 +127,7 @@ function suite(product: ServerProduct): void {
   });
 
   it("keep no value and no state once sealwatch is not scraped any more", async () => {
-    await world.stopScraping();
+    await fixture.stopScraping();
 
     await soon(async (view) => {
       // The one panel that counts over the whole time range.

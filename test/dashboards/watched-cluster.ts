@@ -10,7 +10,7 @@ import type { ServerProduct } from "../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
 import { createDrillRecords } from "../../src/runs/store/drill-records.ts";
-import { seeRun, settingsOf, startSurroundings } from "../acceptance/night-world.ts";
+import { seeRun, settingsOf, startSurroundings } from "../acceptance/night-fixture.ts";
 import { serveProcess } from "../acceptance/served-process.ts";
 import { PASSED_DRILL } from "../backup/fake-watch.ts";
 import { requireBinary } from "../support/binaries.ts";

@@ -7,7 +7,7 @@ import { AUDIT_DEVICES } from "../../src/demo/openbao/server-config.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { renderPolicy } from "../../src/lib/vault-policy.ts";
 import { answeredBy, approvedBy, carryOut, doneBy, skippedBy } from "../runbooks/drills/carry-out.ts";
-import { startDrill, type DrillOptions, type DrillWorld } from "../runbooks/drills/drill-world.ts";
+import { startDrill, type DrillOptions, type DrillFixture } from "../runbooks/drills/drill-fixture.ts";
 import { makeLeasesAt } from "../runbooks/drills/lease-storm.ts";
 import { commandsOf, openShell } from "../runbooks/drills/operator-shell.ts";
 import { pathOf, textOf } from "../runbooks/drills/path-of.ts";
@@ -34,24 +34,24 @@ describeWith(["openbao", "openssl"], "OpenBao with namespaces", () => {
   it(
     "is quiet when healthy, and names a namespace that stays sealed after a restart",
     async () => {
-      await using world = await startDrill({ nodes: 3 });
-      const { cluster } = world;
+      await using fixture = await startDrill({ nodes: 3 });
+      const { cluster } = fixture;
       await post(cluster, namespaceApi("team"));
       const unseal = await createSealable(cluster, "team/pay");
-      await seeMetric(world, /namespace_sealed\{.*"team\/pay"\} 0/u);
-      expect((await world.scrape()).match(TROUBLE)).toBeNull();
-      expect(await world.terminal("status")).not.toMatch(/Not checked: .*namespace/u);
+      await seeMetric(fixture, /namespace_sealed\{.*"team\/pay"\} 0/u);
+      expect((await fixture.scrape()).match(TROUBLE)).toBeNull();
+      expect(await fixture.terminal("status")).not.toMatch(/Not checked: .*namespace/u);
 
       for (const step of ["kill", "start", "unseal"] as const)
         await Promise.all(cluster.nodes.map(async (node) => await node[step]()));
 
-      expect(await seeMetric(world, /namespace_sealed\{.*"team\/pay"\} 1/u)).toMatch(
+      expect(await seeMetric(fixture, /namespace_sealed\{.*"team\/pay"\} 1/u)).toMatch(
         /^sealwatch_problem\{.*"sealed-namespace"/mu,
       );
       for (const command of ["status", "doctor"])
-        expect(await world.terminal(command)).toMatch(/A namespace of prod is sealed[^]*team\/pay/u);
+        expect(await fixture.terminal(command)).toMatch(/A namespace of prod is sealed[^]*team\/pay/u);
       await unseal();
-      await seeMetric(world, /namespace_sealed\{.*"team\/pay"\} 0/u);
+      await seeMetric(fixture, /namespace_sealed\{.*"team\/pay"\} 0/u);
     },
     PATIENCE_MS,
   );
@@ -59,8 +59,8 @@ describeWith(["openbao", "openssl"], "OpenBao with namespaces", () => {
   it.each(["one token", "minted tokens"])(
     "finds, limits and revokes in namespaces with the printed policies for %s",
     async (kind) => {
-      await using world = await startDrill({ nodes: 1 }, { ...WALKING, ...(kind === "one token" ? {} : minting()) });
-      const { cluster } = world;
+      await using fixture = await startDrill({ nodes: 1 }, { ...WALKING, ...(kind === "one token" ? {} : minting()) });
+      const { cluster } = fixture;
       const batch = "team/sub/ssh/creds/batch";
       for (const name of ["team", "team/sub"]) await post(cluster, namespaceApi(name));
       await logInOften(cluster, "team/", 20);
@@ -72,9 +72,9 @@ describeWith(["openbao", "openssl"], "OpenBao with namespaces", () => {
         cidr_list: "127.0.0.0/8",
       });
       await makeLeasesAt(cluster, batch, 300);
-      expect(await seeMetric(world, /mount="team\/sub\/ssh\/"\} 300$/mu)).toMatch(/lease_walk_complete.* 1/u);
+      expect(await seeMetric(fixture, /mount="team\/sub\/ssh\/"\} 300$/mu)).toMatch(/lease_walk_complete.* 1/u);
 
-      const storm = await carryOut(world, LEASES, {
+      const storm = await carryOut(fixture, LEASES, {
         which: answeredBy("alice", "this one"),
         source: doneBy("alice"),
         limit: answeredBy("alice", "limit it"),
@@ -91,7 +91,7 @@ describeWith(["openbao", "openssl"], "OpenBao with namespaces", () => {
       expect(await hasLeases(cluster, "team/sub/", "ssh")).toBe(false);
 
       const enough = answeredBy("alice", "it is over");
-      await carryOut(world, EMERGENCY, {
+      await carryOut(fixture, EMERGENCY, {
         measure: answeredBy("alice", "one prefix"),
         prefix: answeredBy("alice", "team/auth/approle/login"),
         revoke_prefix: approvedBy("bob", "carol"),
@@ -100,14 +100,14 @@ describeWith(["openbao", "openssl"], "OpenBao with namespaces", () => {
       expect(await hasLeases(cluster, "team/", "auth/approle")).toBe(false);
 
       const measure = answeredBy("alice", "one auth method");
-      const mistyped = await carryOut(world, EMERGENCY, { measure, method: answeredBy("alice", "aprole") });
+      const mistyped = await carryOut(fixture, EMERGENCY, { measure, method: answeredBy("alice", "aprole") });
       expect(mistyped.ended.run).toMatchObject({ text: expect.stringContaining("team/auth/approle/") });
       const script = { measure, method: answeredBy("alice", "team/auth/approle"), enough };
-      await carryOut(world, EMERGENCY, { ...script, how: answeredBy("alice", "block"), block: approvedBy("bob") });
+      await carryOut(fixture, EMERGENCY, { ...script, how: answeredBy("alice", "block"), block: approvedBy("bob") });
       expect(await twice(cluster, "team/auth/approle/login", LOGIN)).toEqual([200, 429]);
-      const shell = await openShell(world);
-      await writeFile(join(world.directory, "operator", ".vault-token"), cluster.rootToken);
-      const disabled = await carryOut(world, EMERGENCY, {
+      const shell = await openShell(fixture);
+      await writeFile(join(fixture.directory, "operator", ".vault-token"), cluster.rootToken);
+      const disabled = await carryOut(fixture, EMERGENCY, {
         ...script,
         how: answeredBy("alice", "disable"),
         disable: async (moment) => expect(await shell(commandsOf(moment).at(-1) ?? "")).toMatchObject({ code: 0 }),
@@ -128,27 +128,27 @@ describeWith(["openbao", "openssl"], "OpenBao with namespaces", () => {
   it(
     "raises no alert and blames no prefix with a policy that has no rules for namespaces",
     async () => {
-      await using world = await startDrill({ nodes: 1 }, WALKING);
-      const { cluster } = world;
+      await using fixture = await startDrill({ nodes: 1 }, WALKING);
+      const { cluster } = fixture;
       await post(cluster, namespaceApi("team"));
       await logInOften(cluster, "team/", 300);
-      const policy = (await world.terminal("policy", "all")).replaceAll(
+      const policy = (await fixture.terminal("policy", "all")).replaceAll(
         /^path "(?:\+|sys\/namespaces|sys\/leases\/lookup\/").*$/gmu,
         "",
       );
-      const start = await world.stopApp();
-      world.env["VAULT"] = await cluster.createToken(policy);
+      const start = await fixture.stopApp();
+      fixture.env["VAULT"] = await cluster.createToken(policy);
       await start();
 
-      const page = await seeMetric(world, /unseen_leases.* (?:299|300)/u);
+      const page = await seeMetric(fixture, /unseen_leases.* (?:299|300)/u);
       expect(page).toMatch(/lease_walk_complete.* 0/u);
       expect(page.match(TROUBLE)).toBeNull();
       // Just after its start, the server may not have stored its listing of the backups for the terminal.
-      expect(await world.terminal("status")).toMatch(
+      expect(await fixture.terminal("status")).toMatch(
         /^prod: (?:Healthy|Unknown.*Not checked: broken-backup, stale-backup,)/su,
       );
-      expect(await world.terminal("doctor")).toMatch(/cannot\s+see\s+sealed\s+namespaces/u);
-      const { ended } = await carryOut(world, LEASES, { typed: skippedBy("alice", "unknown") });
+      expect(await fixture.terminal("doctor")).toMatch(/cannot\s+see\s+sealed\s+namespaces/u);
+      const { ended } = await carryOut(fixture, LEASES, { typed: skippedBy("alice", "unknown") });
       expect(ended.run).toMatchObject({ result: "stopped" });
       expect(pathOf(ended)).not.toContain("which");
       expect(textOf(ended, "summary")).toMatch(/has not seen (?:299|300) of 302 leases/u);
@@ -159,21 +159,21 @@ describeWith(["openbao", "openssl"], "OpenBao with namespaces", () => {
   it(
     "is quiet with a token of the namespace admin, says once what that cannot read, and finds leases",
     async () => {
-      await using world = await startDrill({ nodes: 3 }, { entry: () => ({ namespace: "admin" }) });
-      const { cluster } = world;
+      await using fixture = await startDrill({ nodes: 3 }, { entry: () => ({ namespace: "admin" }) });
+      const { cluster } = fixture;
       for (const name of ["admin", "admin/team"]) await post(cluster, namespaceApi(name));
       await logInOften(cluster, "admin/team/", 30);
-      const start = await world.stopApp();
-      world.env["VAULT"] = await createTokenIn(cluster, "admin/", await world.terminal("policy", "all"));
+      const start = await fixture.stopApp();
+      fixture.env["VAULT"] = await createTokenIn(cluster, "admin/", await fixture.terminal("policy", "all"));
       await start();
 
-      for (let scrapes = 0; scrapes < 2; scrapes++) expect((await world.scrape()).match(TROUBLE)).toBeNull();
+      for (let scrapes = 0; scrapes < 2; scrapes++) expect((await fixture.scrape()).match(TROUBLE)).toBeNull();
       for (const command of ["status", "doctor"]) {
-        const said = (await world.terminal(command)).replaceAll(/\s+/gu, " ");
+        const said = (await fixture.terminal(command)).replaceAll(/\s+/gu, " ");
         expect(said.split("a token of the root namespace")).toHaveLength(2);
         expect(said).not.toContain("capabilities =");
       }
-      const { ended } = await carryOut(world, LEASES, {
+      const { ended } = await carryOut(fixture, LEASES, {
         which: answeredBy("alice", "this one"),
         source: doneBy("alice"),
         limit: answeredBy("alice", "it is stopped"),
@@ -181,7 +181,7 @@ describeWith(["openbao", "openssl"], "OpenBao with namespaces", () => {
       });
       expect(textOf(ended, "target")).toContain("`team/auth/approle/login/`: 30 leases");
       expect(ended.run).toMatchObject({ result: "stopped" });
-      await carryOut(world, EMERGENCY, {
+      await carryOut(fixture, EMERGENCY, {
         measure: answeredBy("alice", "one prefix"),
         prefix: answeredBy("alice", "team/auth/approle/login"),
         revoke_prefix: approvedBy("bob", "carol"),
@@ -189,17 +189,17 @@ describeWith(["openbao", "openssl"], "OpenBao with namespaces", () => {
       });
       expect(await hasLeases(cluster, "admin/team/", "auth/approle")).toBe(false);
 
-      await post(cluster, "admin/auth/token/revoke", { token: world.env["VAULT"] });
-      await seeMetric(world, /collector_success\{.*"own-token"\} 0/u);
+      await post(cluster, "admin/auth/token/revoke", { token: fixture.env["VAULT"] });
+      await seeMetric(fixture, /collector_success\{.*"own-token"\} 0/u);
     },
     PATIENCE_MS,
   );
 });
 
-async function seeMetric(world: DrillWorld, pattern: RegExp): Promise<string> {
+async function seeMetric(fixture: DrillFixture, pattern: RegExp): Promise<string> {
   return await waitFor(
     pattern.source,
-    async () => await world.scrape().then((page) => (pattern.test(page) ? page : undefined)),
+    async () => await fixture.scrape().then((page) => (pattern.test(page) ? page : undefined)),
   );
 }
 

@@ -1,7 +1,7 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { parseDocument } from "yaml";
 import type { OpenBaoCluster, ServerProduct } from "../../src/demo/openbao/openbao.ts";
-import type { DrillWorld } from "../runbooks/drills/drill-world.ts";
+import type { DrillFixture } from "../runbooks/drills/drill-fixture.ts";
 import { startHaproxy } from "../support/haproxy.ts";
 import { openBaoForTest } from "../support/openbao.ts";
 import { SHARED_STORAGES } from "../support/shared-storage.ts";
@@ -42,10 +42,10 @@ export function keepWriting(cluster: OpenBaoCluster): Disposable {
 }
 
 /** Restarts sealwatch with other keys in the cluster's entry. */
-export async function reconfigure(world: DrillWorld, entry: object): Promise<void> {
-  const startAgain = await world.stopApp();
-  const config = parseDocument(await readFile(world.configFile, "utf8"));
+export async function reconfigure(fixture: DrillFixture, entry: object): Promise<void> {
+  const startAgain = await fixture.stopApp();
+  const config = parseDocument(await readFile(fixture.configFile, "utf8"));
   for (const [key, value] of Object.entries(entry)) config.setIn(["clusters", 0, key], value);
-  await writeFile(world.configFile, String(config));
+  await writeFile(fixture.configFile, String(config));
   await startAgain();
 }

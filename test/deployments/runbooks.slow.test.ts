@@ -2,8 +2,8 @@ import { expect, it, jest } from "@jest/globals";
 import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
 import { answeredBy, carryOut, doneBy, mended, skippedBy } from "../runbooks/drills/carry-out.ts";
 import type { Script } from "../runbooks/drills/carry-out.ts";
-import { startDrill } from "../runbooks/drills/drill-world.ts";
-import type { DrillWorld } from "../runbooks/drills/drill-world.ts";
+import { startDrill } from "../runbooks/drills/drill-fixture.ts";
+import type { DrillFixture } from "../runbooks/drills/drill-fixture.ts";
 import { startKubernetesDrill } from "../runbooks/drills/on-kubernetes.ts";
 import { closedByHand, sealedByTwo } from "../runbooks/drills/sealed-by-two.ts";
 import {
@@ -33,9 +33,9 @@ const SEALING: Script = {
   "rounds.guard": skippedBy("alice", "the investigation knows enough"),
 };
 
-async function run(world: DrillWorld, command: string, result: string, script: Script = {}): Promise<string> {
-  const carried = await carryOut(world, { command: `runbook ${command}`, by: "alice" }, script);
-  const said = await saidIn(world, carried);
+async function run(fixture: DrillFixture, command: string, result: string, script: Script = {}): Promise<string> {
+  const carried = await carryOut(fixture, { command: `runbook ${command}`, by: "alice" }, script);
+  const said = await saidIn(fixture, carried);
   const { run: ended } = carried.ended;
   expect(`${"result" in ended ? ended.result : ended.status}: ${said}`).toMatch(new RegExp(`^${result}:`, "u"));
   return said;
@@ -51,7 +51,7 @@ const upgrading = (touched: string[]): Script => ({
   "rolling.swap": upgraded(touched),
   "rolling.unseal": unsealed,
   "rolling.stop_leader": async (moment) => await turnOf(moment).kill("SIGTERM"),
-  "rolling.swap_leader": async (moment) => await startedNew(moment.world.cluster.product, turnOf(moment), touched),
+  "rolling.swap_leader": async (moment) => await startedNew(moment.fixture.cluster.product, turnOf(moment), touched),
 });
 
 const NEEDS = ["vault", "vault-previous", "openbao", "openbao-previous", "openssl"] as const;
@@ -61,7 +61,7 @@ describeOnBoth([...NEEDS, "postgresql", "consul"], "runbooks without raft", (pro
     "on %s: slow storage, an outage, an upgrade and a seal",
     async (type) => {
       await using storage = await SHARED_STORAGES[type]();
-      await using world = await startDrill({
+      await using fixture = await startDrill({
         product,
         nodes: 3,
         storageStanza: storage.stanza,
@@ -69,79 +69,79 @@ describeOnBoth([...NEEDS, "postgresql", "consul"], "runbooks without raft", (pro
       });
       {
         await storage.delayWrites(500);
-        using _writer = keepWriting(world.cluster);
+        using _writer = keepWriting(fixture.cluster);
         const repair = mended(async () => await storage.delayWrites(0));
-        expect(await run(world, "high-latency prod", "resolved", { repair })).toContain(
+        expect(await run(fixture, "high-latency prod", "resolved", { repair })).toContain(
           `Check the storage backend, ${type}`,
         );
       }
 
       await storage.stop();
       await eventually("the outage", async () =>
-        expect(await world.scrape()).toMatch(/^sealwatch_problem\{.*storage-down/mu),
+        expect(await fixture.scrape()).toMatch(/^sealwatch_problem\{.*storage-down/mu),
       );
-      expect(await run(world, "no-leader prod", "resolved", { cause: mended(storage.start) })).toContain(
+      expect(await run(fixture, "no-leader prod", "resolved", { cause: mended(storage.start) })).toContain(
         "connection refused",
       );
 
       const touched: string[] = [];
-      const leader = await world.cluster.activeNode();
+      const leader = await fixture.cluster.activeNode();
       await run(
-        world,
+        fixture,
         `upgrade prod version=${VERSIONS[product].NEW} snapshot=before.snap stable=2s`,
         "resolved",
         upgrading(touched),
       );
       expect(touched).toEqual([expect.any(String), expect.any(String), leader.name]);
 
-      await run(world, "emergency-seal prod", "resolved", SEALING);
-      await expectAllSealed(world.cluster);
+      await run(fixture, "emergency-seal prod", "resolved", SEALING);
+      await expectAllSealed(fixture.cluster);
     },
   );
 });
 
 describeOnBoth([...NEEDS, "haproxy"], "runbooks through a load balancer", (product) => {
   it.each(["round-robin", "active-only"] as const)("%s: latency, an upgrade and a seal", async (balancing) => {
-    await using world = await startDrill({
+    await using fixture = await startDrill({
       product,
       nodes: 3,
       multiplier: 3,
       binary: requireBinary(`${product}-previous`),
     });
-    await using balancer = await startHaproxy(world.cluster.nodes, balancing);
-    await reconfigure(world, { nodes: [{ name: "lb", address: balancer.address }] });
+    await using balancer = await startHaproxy(fixture.cluster.nodes, balancing);
+    await reconfigure(fixture, { nodes: [{ name: "lb", address: balancer.address }] });
     await eventually("the nodes", async () =>
-      expect(await world.scrape()).toContain('reachable_nodes{vault_cluster="prod"} 3'),
+      expect(await fixture.scrape()).toContain('reachable_nodes{vault_cluster="prod"} 3'),
     );
 
-    await run(world, "high-latency prod", "resolved");
+    await run(fixture, "high-latency prod", "resolved");
     const touched: string[] = [];
     await run(
-      world,
+      fixture,
       `upgrade prod version=${VERSIONS[product].NEW} snapshot=before.snap stable=2s`,
       "resolved",
       upgrading(touched),
     );
     expect(touched).toEqual(["vault-1", "vault-2", "vault-0"]);
 
-    await run(world, "emergency-seal prod", "resolved", SEALING);
-    await expectAllSealed(world.cluster);
+    await run(fixture, "emergency-seal prod", "resolved", SEALING);
+    await expectAllSealed(fixture.cluster);
   });
 });
 
 describeWith(["openbao", "openssl"], "runbooks with non-voters", () => {
   it("no-leader asks for one unseal, and for voters once they are gone", async () => {
-    await using world = await startDrill({ nodes: 5, nonVoters: 2 });
-    const { node } = world.cluster;
+    await using fixture = await startDrill({ nodes: 5, nonVoters: 2 });
+    const { node } = fixture.cluster;
     await node("vault-1").seal();
     await node("vault-2").kill();
-    expect(await run(world, "no-leader prod", "stopped")).toContain(
+    expect(await run(fixture, "no-leader prod", "stopped")).toContain(
       "1 more unsealed node. Start the runbook sealed-node for vault-1.",
     );
 
     await node("vault-1").kill();
     const bringBack = mended(async () => await node("vault-1").start().then(node("vault-1").unseal));
-    const said = await run(world, "no-leader prod", "resolved", {
+    const said = await run(fixture, "no-leader prod", "resolved", {
       way: answeredBy("alice", "yes"),
       bring_back: bringBack,
     });
@@ -154,26 +154,26 @@ describeWith(
   "an OrderedReady StatefulSet after a full restart",
   () => {
     it.each([true, false])("with discovery %s: each pod is named in turn until one leads", async (discovery) => {
-      await using world = await startKubernetesDrill(
+      await using fixture = await startKubernetesDrill(
         { nodes: 3 },
         { discovery, pods: { podManagement: "OrderedReady" } },
       );
-      const set = pathOf(world.pods, "statefulsets", world.pods.statefulSet);
-      const scale = async (replicas: number) => await world.api.admin("PATCH", set, { spec: { replicas } });
-      await world.scrape();
+      const set = pathOf(fixture.pods, "statefulsets", fixture.pods.statefulSet);
+      const scale = async (replicas: number) => await fixture.api.admin("PATCH", set, { spec: { replicas } });
+      await fixture.scrape();
       await scale(0);
-      await eventually("the pods gone", async () => expect((await world.pods.read()).pods).toEqual([]));
+      await eventually("the pods gone", async () => expect((await fixture.pods.read()).pods).toEqual([]));
       await scale(3);
 
       for (const pod of ["vault-0", "vault-1"]) {
         await eventually(pod, async () => {
-          expect(await world.scrape()).toMatch(/^sealwatch_problem\{.*waiting-pods/mu);
-          expect(await world.terminal("status", "--json")).toContain(`unseal ${pod}; missing:`);
+          expect(await fixture.scrape()).toMatch(/^sealwatch_problem\{.*waiting-pods/mu);
+          expect(await fixture.terminal("status", "--json")).toContain(`unseal ${pod}; missing:`);
         });
-        expect(await run(world, "no-leader prod", "stopped")).toContain(`Start the runbook sealed-node for ${pod}.`);
-        await world.cluster.node(pod).unseal();
+        expect(await run(fixture, "no-leader prod", "stopped")).toContain(`Start the runbook sealed-node for ${pod}.`);
+        await fixture.cluster.node(pod).unseal();
       }
-      await world.cluster.activeNode();
+      await fixture.cluster.activeNode();
     });
   },
 );

@@ -7,7 +7,7 @@ import { DEFAULT_COLLECTORS } from "../../src/config/sections/exporter.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { COMMAND } from "../../src/slack/ids.ts";
 import { abortedBy, answeredBy, carryOut, doneBy } from "../runbooks/drills/carry-out.ts";
-import { startDrill, type DrillWorld } from "../runbooks/drills/drill-world.ts";
+import { startDrill, type DrillFixture } from "../runbooks/drills/drill-fixture.ts";
 import { closedByHand, sealedByTwo } from "../runbooks/drills/sealed-by-two.ts";
 import { allTextOf } from "../runbooks/drills/seen.ts";
 import { postAlerts, startAlertmanager } from "../support/alertmanager.ts";
@@ -37,7 +37,7 @@ const WRAPPER = {
 };
 
 /** Queries each surface until it shows this, because some cache a poll's result for seconds. Returns all that they said. */
-async function seeEverywhere({ terminal, slack, app }: DrillWorld, wanted: RegExp): Promise<string> {
+async function seeEverywhere({ terminal, slack, app }: DrillFixture, wanted: RegExp): Promise<string> {
   const bob = slack.as(PEOPLE.bob);
   const surfaces: Readonly<Record<string, () => Promise<string>>> = {
     status: async () => await terminal("status"),
@@ -58,8 +58,8 @@ async function seeEverywhere({ terminal, slack, app }: DrillWorld, wanted: RegEx
   return said.join("\n");
 }
 
-async function seeAlertsForbidUnsealing(world: DrillWorld): Promise<void> {
-  const { directory, app, slack } = world;
+async function seeAlertsForbidUnsealing(fixture: DrillFixture): Promise<void> {
+  const { directory, app, slack } = fixture;
   await using prometheus = await startPrometheus({
     directory,
     scrape: [{ job: "sealwatch", targets: [new URL(app.address).host], intervalMs: 3000 }],
@@ -80,7 +80,7 @@ async function seeAlertsForbidUnsealing(world: DrillWorld): Promise<void> {
     "prod",
   );
   expect(result.firing.map(({ name }) => name)).toContain("VaultNoActiveNode");
-  await world.alert("firing", { alertname: "VaultClusterSealed", runbook: "no-leader" });
+  await fixture.alert("firing", { alertname: "VaultClusterSealed", runbook: "no-leader" });
   expect(JSON.stringify(await slack.waitForMessage(({ text }) => text.includes("VaultClusterSealed")))).toMatch(
     SENTENCE,
   );
@@ -101,12 +101,12 @@ describeOnBoth(["vault", "openbao", "prometheus", "postgresql"], "a seal by a te
       password,
       tls: { mode: "disable" },
     };
-    await using world = await startDrill(
+    await using fixture = await startDrill(
       { product, nodes: 3, tls: false },
       { config: () => ({ runbooks: { directories: [own.path] }, ...(postgres && { store: { postgres } }) }) },
     );
     await carryOut(
-      world,
+      fixture,
       { command: "runbook acme-emergency prod", by: "erin" },
       {
         "shipped.reason": answeredBy("erin", "a token leaked"),
@@ -115,24 +115,24 @@ describeOnBoth(["vault", "openbao", "prometheus", "postgresql"], "a seal by a te
         "shipped.seal_all": sealedByTwo,
         "shipped.stop_open": closedByHand,
         "shipped.rounds[0].guard": async (moment) => {
-          await seeAlertsForbidUnsealing(world);
-          expect(await seeEverywhere(world, SENTENCE)).not.toMatch(/unseal (?:them|it|the)|enter them/iu);
+          await seeAlertsForbidUnsealing(fixture);
+          expect(await seeEverywhere(fixture, SENTENCE)).not.toMatch(/unseal (?:them|it|the)|enter them/iu);
           await abortedBy("erin", "security takes over")(moment);
         },
       },
     );
     for (const command of ["runbook sealed-node prod vault-1", "runbook no-leader prod"]) {
-      const { ended } = await carryOut(world, { command }, {});
+      const { ended } = await carryOut(fixture, { command }, {});
       expect([ended.run, allTextOf(ended)]).toMatchObject([{ result: "stopped" }, expect.stringMatching(SENTENCE)]);
     }
 
-    await Promise.all(world.cluster.nodes.map(async (node) => await restart(node)));
-    await waitFor("the seal's end", async () => !(await world.scrape()).includes('operation="seal"') || undefined, {
+    await Promise.all(fixture.cluster.nodes.map(async (node) => await restart(node)));
+    await waitFor("the seal's end", async () => !(await fixture.scrape()).includes('operation="seal"') || undefined, {
       timeoutMs: 60_000,
     });
-    await world.stopApp();
-    for (const node of world.cluster.nodes) await node.kill().then(async () => await node.start());
-    expect(await world.terminal("status")).toContain("Unseal them");
+    await fixture.stopApp();
+    for (const node of fixture.cluster.nodes) await node.kill().then(async () => await node.start());
+    expect(await fixture.terminal("status")).toContain("Unseal them");
   }, 300_000);
 });
 
@@ -149,7 +149,7 @@ describeWith(["openbao", "alertmanager"], "what alerts", () => {
     const [token, active] = [{ file: join(home.path, "token") }, await kms.activeNode()];
     await writeFile(token.file, kms.rootToken, { mode: 0o600 });
     const transit = { address: active.address, keyName: "unseal-prod", token };
-    await using world = await startDrill(
+    await using fixture = await startDrill(
       { product: "openbao", nodes: 3, tls: false, seal: { type: "transit", from: kms } },
       {
         entry: () => ({ kmsKeys: [{ name: "unseal", refresh: "5s", transit }] }),
@@ -169,15 +169,19 @@ describeWith(["openbao", "alertmanager"], "what alerts", () => {
     ]);
     await kms.call(active, "DELETE", "transit/keys/unseal-prod/soft-delete");
 
-    const { ended } = await carryOut(world, { command: "runbook upgrade prod version=2.8.0 snapshot=before.snap" }, {});
+    const { ended } = await carryOut(
+      fixture,
+      { command: "runbook upgrade prod version=2.8.0 snapshot=before.snap" },
+      {},
+    );
     expect([ended.run, allTextOf(ended)]).toMatchObject([
       { result: "stopped" },
       expect.stringContaining("a node that restarts now cannot unseal"),
     ]);
-    await seeEverywhere(world, /^(?=.*KMS key of prod is disabled)(?=.*VaultLeaderFlapping)/su);
+    await seeEverywhere(fixture, /^(?=.*KMS key of prod is disabled)(?=.*VaultLeaderFlapping)/su);
 
     await kms.call(active, "POST", "transit/keys/unseal-prod/soft-delete-restore", {});
-    expect(await world.terminal("status")).toMatch(
+    expect(await fixture.terminal("status")).toMatch(
       /^prod: Degraded(?=.*out\s+of\s+memory)(?=.*due\s+for\s+rotation)/su,
     );
   }, 300_000);

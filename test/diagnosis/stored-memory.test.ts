@@ -13,7 +13,7 @@ function memoryAt(seconds: number, since: Memory["since"] = {}): Memory {
 }
 
 /** A store that counts, and the memory of a program that uses it. */
-function startWorld() {
+function startFixture() {
   const time = createManualTime();
   const { diagnoses } = createMemoryStore();
   const saved: number[] = [];
@@ -30,7 +30,7 @@ function startWorld() {
 
 describe("the state that a poll passes to the next", () => {
   it("outlives the program", async () => {
-    const { memory, start } = startWorld();
+    const { memory, start } = startFixture();
     const left: Memory = { at: T0, last: { members: MEMBERS }, since: { "silent-node vault-2": T0 } };
     memory.save("prod", left);
     await memory.flush();
@@ -42,7 +42,7 @@ describe("the state that a poll passes to the next", () => {
   });
 
   it("is stored after the scrape, every 15 s, and sooner when the problems changed", async () => {
-    const { memory, saved, time } = startWorld();
+    const { memory, saved, time } = startFixture();
     memory.save("prod", memoryAt(0));
     expect(saved).toEqual([]);
     await time.advance(1000);
@@ -60,7 +60,7 @@ describe("the state that a poll passes to the next", () => {
   });
 
   it("knows a trouble's beginning also when a look came before the store was open", async () => {
-    const { memory, start } = startWorld();
+    const { memory, start } = startFixture();
     memory.save("prod", { ...memoryAt(0, { "no-leader ": T0, "over ": T0 }), last: { members: MEMBERS } });
     await memory.flush();
 
@@ -75,7 +75,7 @@ describe("the state that a poll passes to the next", () => {
   });
 
   it("goes on without a store, and stores everything when there is one", async () => {
-    const { diagnoses, time } = startWorld();
+    const { diagnoses, time } = startFixture();
     let isThere = false;
     const save: typeof diagnoses.save = async (...given) => {
       if (!isThere) throw new Error("there is no store yet");
@@ -96,7 +96,7 @@ describe("the state that a poll passes to the next", () => {
     { name: "of another form", text: '{"version":"1","at":"today"}' },
     { name: "that is no JSON", text: "{" },
   ])("takes a memory $name for none", async ({ text }) => {
-    const { memory, diagnoses } = startWorld();
+    const { memory, diagnoses } = startFixture();
     await diagnoses.save("prod", text);
     await diagnoses.save("staging", writeMemory(memoryAt(0), "1"));
     await memory.recall();

@@ -83,8 +83,8 @@ it.each(SEEDS.filter((seed) => generateCluster(seed).tolerance >= 0))(
   "seed %i: metric, status, checks and gates agree on what a cluster can lose",
   async (seed) => {
     const { setting, voters, needed, tolerance } = generateCluster(seed);
-    await using world = await startEnvironment(generateCluster(seed));
-    const { context, simulated } = world;
+    await using fixture = await startEnvironment(generateCluster(seed));
+    const { context, simulated } = fixture;
     const node = simulated.leader() ?? "";
     const [outcome] = await collect({
       ...context,
@@ -100,8 +100,8 @@ it.each(SEEDS.filter((seed) => generateCluster(seed).tolerance >= 0))(
     ];
 
     expect(metric).toBe(setting.storage === "raft" ? tolerance : undefined);
-    expect(world.topology).toMatchObject({ voters, needed, tolerance });
-    expect(world.found.some((name) => ["quorum-at-risk", "no-standby"].includes(name))).toBe(
+    expect(fixture.topology).toMatchObject({ voters, needed, tolerance });
+    expect(fixture.found.some((name) => ["quorum-at-risk", "no-standby"].includes(name))).toBe(
       tolerance === 0 && voters > needed,
     );
     expect(await clusterNodes.read(context, {})).toMatchObject({ ...counts, majority: true });
@@ -118,11 +118,11 @@ const LEADERLESS = SEEDS.filter((seed) => generateCluster(seed).tolerance < 0);
 
 it.each(LEADERLESS)("seed %i: status and checks agree on what brings a leader back", async (seed) => {
   const { setting, sealed, stopped, voters, needed, tolerance } = generateCluster(seed);
-  await using world = await startEnvironment(generateCluster(seed));
-  const nodes = await clusterNodes.read(world.context, {});
-  const isDrafted = await survivors.read(world.context, {}).then(Boolean, () => false);
-  for (const name of sealed) world.simulated.unseal(name);
-  const wasEnough = world.simulated.leader() !== undefined;
+  await using fixture = await startEnvironment(generateCluster(seed));
+  const nodes = await clusterNodes.read(fixture.context, {});
+  const isDrafted = await survivors.read(fixture.context, {}).then(Boolean, () => false);
+  for (const name of sealed) fixture.simulated.unseal(name);
+  const wasEnough = fixture.simulated.leader() !== undefined;
 
   expect(nodes).toMatchObject({
     voters,
@@ -131,7 +131,7 @@ it.each(LEADERLESS)("seed %i: status and checks agree on what brings a leader ba
     majority: false,
     recovery: wasEnough ? "unseal" : "start",
   });
-  expect(world.found.filter((name) => name.startsWith("majority-"))).toEqual([
+  expect(fixture.found.filter((name) => name.startsWith("majority-"))).toEqual([
     wasEnough ? "majority-sealed" : "majority-lost",
   ]);
   expect(isDrafted).toBe(!wasEnough && setting.storage === "raft" && stopped.length < setting.nodes);
@@ -175,21 +175,21 @@ it("no-leader never comes to peers.json while unsealing or starting nodes restor
 const THREE = { product: "vault" as const, nodes: 3, nonVoters: [] };
 
 it("the last heartbeat of a dead leader is no sign of life", async () => {
-  await using world = await startEnvironment(
+  await using fixture = await startEnvironment(
     { setting: { ...THREE, storage: "raft" }, sealed: [], stopped: ["vault-1", "vault-0"] },
     1000,
   );
 
-  expect(await survivors.read(world.context, {})).toMatchObject({ survivor_names: ["vault-2"] });
+  expect(await survivors.read(fixture.context, {})).toMatchObject({ survivor_names: ["vault-2"] });
 });
 
 it("the gate of a seal says that a node beyond reach can serve alone on shared storage", async () => {
-  await using world = await startEnvironment({
+  await using fixture = await startEnvironment({
     setting: { ...THREE, storage: "consul" },
     sealed: [],
     stopped: ["vault-2"],
   });
-  const facts = await sealCluster.preconditions(world.context, { cluster: "prod" });
+  const facts = await sealCluster.preconditions(fixture.context, { cluster: "prod" });
 
   expect(facts.find(({ name }) => name === "stops")).toMatchObject({
     ok: true,

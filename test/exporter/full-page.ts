@@ -13,8 +13,8 @@ import { autopilotServer, autopilotState, fakeCluster, NOW, raftServer, type Fak
 import { clusterWith } from "./lease-walk/watched-cluster.ts";
 import { NATIVE_METRICS, recorded } from "./system-responses.ts";
 
-/** FullWorld is clusters in so many states that every family has a sample. */
-export type FullWorld = {
+/** Clusters in so many states that every family has a sample. */
+export type FullFixture = {
   readonly clusters: readonly FakeCluster[];
   readonly collectors: readonly Collector[];
   readonly stop: () => Promise<void>;
@@ -39,8 +39,8 @@ const ENTERPRISE = {
 const LEASES = { "database/creds/app/": 5, "auth/userpass/login/alice/": 3 };
 const TOO_DEEP = { "database/one/two/three/four/five/": 1 };
 
-/** Creates the world, with two walks of leases done on two clusters, of which one could be counted whole. */
-export async function createFullWorld(): Promise<FullWorld> {
+/** Creates the fixture, with two walks of leases done on two clusters, of which one could be counted completely. */
+export async function createFullFixture(): Promise<FullFixture> {
   const time = createManualTime();
   const walked = [
     { ...clusterWith(LEASES), name: "walked" },

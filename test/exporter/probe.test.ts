@@ -19,7 +19,7 @@ const something: Collector = {
 };
 
 /** Two clusters; `vault-0` is in both. Every call to any of their nodes is counted. */
-function world() {
+function createFixture() {
   const requested: string[] = [];
   const cluster = (name: string, nodes: readonly string[]): FakeCluster => {
     const made = fakeCluster({
@@ -52,7 +52,7 @@ async function get(url: string): Promise<{ status: number; page: string }> {
 
 describe("GET /probe", () => {
   it("shows one cluster, and queries no other", async () => {
-    const { clusters, asked } = world();
+    const { clusters, asked } = createFixture();
     await using served = await serve({ clusters, collectors });
 
     const { status, page } = await get(`${served.url}/probe?target=prod`);
@@ -65,7 +65,7 @@ describe("GET /probe", () => {
   });
 
   it("leaves what the program says of itself to the program's own page", async () => {
-    await using served = await serve({ clusters: world().clusters, collectors: [something] });
+    await using served = await serve({ clusters: createFixture().clusters, collectors: [something] });
 
     expect((await get(`${served.url}/probe?target=prod`)).page).not.toContain("process_");
     expect((await get(`${served.url}/metrics`)).page).toContain("process_");
@@ -75,7 +75,7 @@ describe("GET /probe", () => {
     { name: "its cluster and name", target: "stage/vault-0" },
     { name: "its name alone, when no other node has it", target: "other-1" },
   ])("queries one node only, by $name, without a token and without cluster-wide metrics", async ({ target }) => {
-    const { clusters, asked } = world();
+    const { clusters, asked } = createFixture();
     await using served = await serve({ clusters, collectors });
 
     const { status, page } = await get(`${served.url}/probe?target=${target}`);
@@ -96,7 +96,7 @@ describe("GET /probe", () => {
   });
 
   it("does not make a collector forget the cluster's other nodes", async () => {
-    const { clusters } = world();
+    const { clusters } = createFixture();
     await using served = await serve({ clusters, collectors });
     const leader = async (): Promise<string | undefined> =>
       (await get(`${served.url}/metrics`)).page.match(/^sealwatch_cluster_leader_changes_total.*"prod".*$/mu)?.[0];
@@ -110,7 +110,7 @@ describe("GET /probe", () => {
 
   it("runs the module that is requested", async () => {
     await using served = await serve({
-      clusters: world().clusters,
+      clusters: createFixture().clusters,
       collectors,
       modules: { quick: { collectors: [something] } },
     });
@@ -129,7 +129,7 @@ describe("GET /probe", () => {
       return new AbortController().signal;
     };
     const modules = { slow: { collectors: [something], timeoutMs: 60_000 } };
-    await using served = await serve({ clusters: world().clusters, modules, deadline });
+    await using served = await serve({ clusters: createFixture().clusters, modules, deadline });
 
     await get(`${served.url}/probe?target=prod&module=slow`);
     await fetch(`${served.url}/probe?target=prod&module=slow`, {
@@ -189,7 +189,7 @@ describe("GET /probe", () => {
     },
     { name: "a debug that is neither", query: "target=prod&debug=yes", says: "debug must be true or false" },
   ])("refuses $name, and calls nobody", async ({ query, says }) => {
-    const { clusters, asked } = world();
+    const { clusters, asked } = createFixture();
     await using served = await serve({ clusters, collectors, modules: { quick: { collectors: [something] } } });
 
     const { status, page } = await get(`${served.url}/probe?${query}`);
@@ -202,7 +202,7 @@ describe("GET /probe", () => {
 
   it("does not repeat a secret that was pasted as the target", async () => {
     const token = `hvs.${"a".repeat(24)}`;
-    await using served = await serve({ clusters: world().clusters, collectors });
+    await using served = await serve({ clusters: createFixture().clusters, collectors });
 
     const { status, page } = await get(`${served.url}/probe?target=${token}`);
 
@@ -222,7 +222,7 @@ describe("GET /probe", () => {
         return [];
       },
     };
-    const { clusters } = world();
+    const { clusters } = createFixture();
     await using served = await serve({
       clusters,
       collectors: [waiting],

@@ -5,7 +5,7 @@ import { expose } from "../../src/exporter/expose.ts";
 import { SCRAPE_FAMILIES } from "../../src/exporter/scrape-families.ts";
 import { requireBinary } from "../support/binaries.ts";
 import { describeWith } from "../support/real.ts";
-import { createFullWorld } from "./full-page.ts";
+import { createFullFixture } from "./full-page.ts";
 import { serve } from "./serve.ts";
 
 /** Gives a page to `promtool check metrics`: its verdict, and what it complains about. */
@@ -19,14 +19,14 @@ async function checkMetrics(page: string): Promise<{ code: number; complaints: s
 
 describeWith(["promtool"], "promtool check metrics", () => {
   it("finds nothing to complain about in a page with every collector and every state of a node", async () => {
-    const world = await createFullWorld();
-    await using served = await serve(world);
+    const fixture = await createFullFixture();
+    await using served = await serve(fixture);
 
     const page = await (await fetch(`${served.url}/metrics`)).text();
 
-    const declared = [...world.collectors.flatMap(({ families }) => families), ...SCRAPE_FAMILIES];
+    const declared = [...fixture.collectors.flatMap(({ families }) => families), ...SCRAPE_FAMILIES];
     const missing = declared.filter(({ name }) => !page.includes(`# TYPE ${name} `));
-    // This world has no clients, no server process and no unsafe advice. Those families get a sample here.
+    // This fixture has no clients, no server process and no unsafe advice. Those families get a sample here.
     expect(
       missing.filter(({ name }) => !/^sealwatch_(?:mount|expiry|canary|server|problem_advice)_/u.test(name)),
     ).toEqual([]);
@@ -35,7 +35,7 @@ describeWith(["promtool"], "promtool check metrics", () => {
       samples: [{ labels: Object.fromEntries(labels.map((label) => [label, "x"])), value: 1 }],
     }));
     expect(await checkMetrics(page + (await expose(rest)))).toEqual({ code: 0, complaints: "" });
-    await world.stop();
+    await fixture.stop();
   });
 
   it("complains about a page that breaks the rules, so that the test above can fail", async () => {

@@ -3,7 +3,7 @@ import { systemClock } from "../../src/app/system.ts";
 import { startSimulatedCluster } from "../../src/sandbox/vault/simulated-cluster.ts";
 import type { SimulationOptions } from "../../src/sandbox/vault/state.ts";
 import { createRaftDiscovery } from "../../src/vault/discovery/raft.ts";
-import { manualWorld } from "../vault/discovery/world.ts";
+import { createManualFixture } from "../vault/discovery/fixture.ts";
 import { startCachedWatch, UNAUDITED } from "./cached-watch.ts";
 
 const BEATS = 40;
@@ -21,15 +21,15 @@ async function start(simulation: Partial<SimulationOptions>, addresses: number) 
 }
 
 async function startAtOneAddress(simulation: Partial<SimulationOptions>) {
-  const world = await start(simulation, 1);
+  const fixture = await start(simulation, 1);
   const watchFor = async (beats: number): Promise<void> => {
     for (let beat = 0; beat < beats; beat++) {
-      if (beat % 2 === 0) await world.cluster.oneAddress?.refresh();
-      await world.scrape();
+      if (beat % 2 === 0) await fixture.cluster.oneAddress?.refresh();
+      await fixture.scrape();
     }
   };
   await watchFor(8);
-  return { ...world, watchFor };
+  return { ...fixture, watchFor };
 }
 
 describe("with one address", () => {
@@ -37,49 +37,49 @@ describe("with one address", () => {
     { product: "openbao", storage: "raft" },
     { product: "openbao", storage: "postgresql" },
   ] as const)("$product on $storage gets at most five audited requests in 15 s", async (simulation) => {
-    await using world = await startAtOneAddress(simulation);
-    const paths = await world.audited(async () => await world.watchFor(BEATS));
-    expect(world.cluster.nodes).toHaveLength(3);
+    await using fixture = await startAtOneAddress(simulation);
+    const paths = await fixture.audited(async () => await fixture.watchFor(BEATS));
+    expect(fixture.cluster.nodes).toHaveLength(3);
     expect(paths.length / BEATS).toBeLessThanOrEqual(5);
   });
 
   it("the nodes are listed at every turn while one is away, or nothing looks", async () => {
-    await using world = await startAtOneAddress({ product: "vault" });
+    await using fixture = await startAtOneAddress({ product: "vault" });
     const lists = async (): Promise<boolean> =>
-      (await world.audited(async () => await world.cluster.oneAddress?.refresh())).includes("sys/ha-status");
+      (await fixture.audited(async () => await fixture.cluster.oneAddress?.refresh())).includes("sys/ha-status");
     expect(await lists()).toBe(false);
-    world.pass(20_000);
+    fixture.pass(20_000);
     expect(await lists()).toBe(true);
-    await world.watchFor(6);
+    await fixture.watchFor(6);
     expect(await lists()).toBe(false);
-    world.vault.seal("vault-2");
-    await world.scrape();
+    fixture.vault.seal("vault-2");
+    await fixture.scrape();
     expect([await lists(), await lists(), await lists()]).toEqual([true, true, true]);
   });
 });
 
 describe("raft discovery", () => {
   it("takes the members from the scrapes within 5 s, and queries by itself without them", async () => {
-    await using world = await start({ product: "vault" }, 3);
-    const { world: around, time } = manualWorld();
+    await using fixture = await start({ product: "vault" }, 3);
+    const { fixture: around, time } = createManualFixture();
     const question = { scheme: "http", port: 8200, refresh: 30_000, configured: [] } as const;
-    const discovery = createRaftDiscovery({ ...question, cluster: () => world.cluster }, around);
-    await world.scrape();
-    await world.scrape();
-    expect(await world.audited(discovery.start)).toEqual([]);
+    const discovery = createRaftDiscovery({ ...question, cluster: () => fixture.cluster }, around);
+    await fixture.scrape();
+    await fixture.scrape();
+    expect(await fixture.audited(discovery.start)).toEqual([]);
     expect(discovery.nodes()).toHaveLength(3);
 
-    await world.cluster.node("vault-0").change({
+    await fixture.cluster.node("vault-0").change({
       method: "PUT",
       path: "sys/storage/raft/remove-peer",
       body: { server_id: "vault-2" },
     });
-    await world.scrape();
-    expect(await world.audited(async () => await time.advance(5000))).toEqual([]);
+    await fixture.scrape();
+    expect(await fixture.audited(async () => await time.advance(5000))).toEqual([]);
     expect(discovery.nodes()).toHaveLength(2);
 
-    world.pass(20_000);
-    expect(await world.audited(discovery.start)).toEqual(["sys/storage/raft/configuration"]);
+    fixture.pass(20_000);
+    expect(await fixture.audited(discovery.start)).toEqual(["sys/storage/raft/configuration"]);
     discovery.stop();
   });
 });

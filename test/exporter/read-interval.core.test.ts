@@ -33,45 +33,45 @@ describe("audited reads", () => {
   it.each(["off", "active"] as const)(
     "are fresh for a scraper with jitter, and free for those in between, with passthrough %s",
     async (mode) => {
-      await using world = await start({ passthrough: { mode, include: [], exclude: [] } });
+      await using fixture = await start({ passthrough: { mode, include: [], exclude: [] } });
       for (const jitterMs of [-1000, 1000, 0]) {
-        expect(await world.asked(async () => await world.scrape(7000))).toEqual([]);
-        world.pass(7990 + jitterMs);
-        expect(await world.asked(world.view)).toEqual([]);
-        expect(await world.asked(async () => await world.scrape(10))).toEqual(STATE);
+        expect(await fixture.asked(async () => await fixture.scrape(7000))).toEqual([]);
+        fixture.pass(7990 + jitterMs);
+        expect(await fixture.asked(fixture.view)).toEqual([]);
+        expect(await fixture.asked(async () => await fixture.scrape(10))).toEqual(STATE);
       }
-      expect((await world.scrape(1)).includes("\nvault_core_active{")).toBe(mode === "active");
+      expect((await fixture.scrape(1)).includes("\nvault_core_active{")).toBe(mode === "active");
     },
   );
 
   it("are made once for scrapes at the same moment", async () => {
-    await using world = await start();
-    expect(await world.asked(async () => await Promise.all([15_000, 0, 0].map(world.scrape)))).toEqual(STATE);
+    await using fixture = await start();
+    expect(await fixture.asked(async () => await Promise.all([15_000, 0, 0].map(fixture.scrape)))).toEqual(STATE);
   });
 
   it("are made by a page when no scrape comes, and again by the scrape after it", async () => {
-    await using world = await start();
-    world.pass(20_000);
-    expect(await world.asked(world.view)).toEqual(STATE);
-    expect(await world.asked(world.view)).toEqual([]);
-    expect(await world.asked(async () => await world.scrape(1))).toEqual(STATE);
+    await using fixture = await start();
+    fixture.pass(20_000);
+    expect(await fixture.asked(fixture.view)).toEqual(STATE);
+    expect(await fixture.asked(fixture.view)).toEqual([]);
+    expect(await fixture.asked(async () => await fixture.scrape(1))).toEqual(STATE);
   });
 
   it("are all made for a gate, which leaves them to the others and does not shift the beat", async () => {
-    await using world = await start();
-    world.pass(5000);
-    world.vault.setLeases({ total: 77, irrevocable: {} });
-    expect(await world.asked(world.gate)).toEqual(
+    await using fixture = await start();
+    fixture.pass(5000);
+    fixture.vault.setLeases({ total: 77, irrevocable: {} });
+    expect(await fixture.asked(fixture.gate)).toEqual(
       expect.arrayContaining([...STATE, "sys/audit", "sys/storage/raft/configuration"]),
     );
-    expect(valuesOf(await world.scrape(0), "leases")).toEqual([77]);
-    expect(await world.asked(async () => await world.scrape(10_000))).toEqual(STATE);
+    expect(valuesOf(await fixture.scrape(0), "leases")).toEqual([77]);
+    expect(await fixture.asked(async () => await fixture.scrape(10_000))).toEqual(STATE);
   });
 
   it.each(["seal", "stop"] as const)("are all made at once after a standby's %s", async (fault) => {
-    await using world = await start();
-    await world.vault[fault]("vault-2");
-    expect(await world.asked(async () => await world.scrape(1))).toEqual(
+    await using fixture = await start();
+    await fixture.vault[fault]("vault-2");
+    expect(await fixture.asked(async () => await fixture.scrape(1))).toEqual(
       expect.arrayContaining([...STATE, "sys/key-status"]),
     );
   });
@@ -80,16 +80,16 @@ describe("audited reads", () => {
     { when: "with an interval of 0", intervalMs: 0, afterMs: 0 },
     { when: "after the clock was set back", intervalMs: 15_000, afterMs: -3_600_000 },
   ])("are all made $when", async ({ intervalMs, afterMs }) => {
-    await using world = await start({ intervalMs });
-    expect(await world.asked(async () => await world.scrape(afterMs))).toEqual(
+    await using fixture = await start({ intervalMs });
+    expect(await fixture.asked(async () => await fixture.scrape(afterMs))).toEqual(
       expect.arrayContaining([...STATE, "sys/key-status"]),
     );
   });
 
   it.each(["vault", "openbao"] as const)("are at most five in 15 s on %s, with the slow ones", async (product) => {
-    await using world = await start({}, product);
-    const paths = await world.asked(async () => {
-      for (let beat = 0; beat < 40; beat++) await world.scrape();
+    await using fixture = await start({}, product);
+    const paths = await fixture.asked(async () => {
+      for (let beat = 0; beat < 40; beat++) await fixture.scrape();
     });
     expect(paths.filter((path) => path === "sys/key-status")).toHaveLength(1);
     expect(paths.length / 40).toBeLessThanOrEqual(5);
@@ -109,23 +109,23 @@ describe("a cached setting", () => {
   });
 
   it("is read at once when its invalidation key changes", async () => {
-    await using world = await start();
-    world.vault.setLeases({ total: 9, irrevocable: { database_1: 4 } });
-    expect(valuesOf(await world.scrape(), "leases_irrevocable")).toEqual([4]);
+    await using fixture = await start();
+    fixture.vault.setLeases({ total: 9, irrevocable: { database_1: 4 } });
+    expect(valuesOf(await fixture.scrape(), "leases_irrevocable")).toEqual([4]);
   });
 
   it("is read in each interval while its invalidation key cannot be", async () => {
-    await using world = await start();
-    world.vault.failEvery("sys/storage/raft/autopilot/state", "500");
-    expect(await world.asked(world.scrape)).toContain("sys/storage/raft/configuration");
+    await using fixture = await start();
+    fixture.vault.failEvery("sys/storage/raft/autopilot/state", "500");
+    expect(await fixture.asked(fixture.scrape)).toContain("sys/storage/raft/configuration");
   });
 
   it("is unknown once it is too old, until it can be read again", async () => {
-    await using world = await start();
-    world.vault.failEvery("sys/key-status", "500");
-    expect(valuesOf(await world.scrape(), "keyring_term")).toHaveLength(1);
-    expect(valuesOf(await world.scrape(600_000), "keyring_term")).toEqual([]);
-    world.vault.failEvery("sys/key-status");
-    expect(valuesOf(await world.scrape(1), "keyring_term")).toHaveLength(1);
+    await using fixture = await start();
+    fixture.vault.failEvery("sys/key-status", "500");
+    expect(valuesOf(await fixture.scrape(), "keyring_term")).toHaveLength(1);
+    expect(valuesOf(await fixture.scrape(600_000), "keyring_term")).toEqual([]);
+    fixture.vault.failEvery("sys/key-status");
+    expect(valuesOf(await fixture.scrape(1), "keyring_term")).toHaveLength(1);
   });
 });

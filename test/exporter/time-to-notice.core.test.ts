@@ -52,8 +52,8 @@ describe("a critical problem", () => {
   ])(
     "%s on %s shows at the same scrape as unshared, and to a second scraper one later",
     async (name, product, fault) => {
-      await using world = await start(product);
-      const { vault, paced: cached, unshared, pass } = world;
+      await using fixture = await start(product);
+      const { vault, paced: cached, unshared, pass } = fixture;
       const scrapeAll = async () => {
         const [first, fresh] = await Promise.all([cached.scrape(0), unshared.scrape(0)]);
         return { first: criticalOf(first), fresh: criticalOf(fresh) };
@@ -77,11 +77,11 @@ describe("a critical problem", () => {
   );
 
   it.each(["vault", "openbao"] as const)("rests on no slow read of %s but raft's members", async (product) => {
-    await using world = await start(product);
+    await using fixture = await start(product);
     const pathsOf = async (): Promise<ReadonlySet<string>> => {
-      const from = world.vault.calls.length;
-      await world.paced.scrape();
-      return new Set(world.vault.calls.slice(from).map(({ path }) => path));
+      const from = fixture.vault.calls.length;
+      await fixture.paced.scrape();
+      return new Set(fixture.vault.calls.slice(from).map(({ path }) => path));
     };
     const [all, , steady] = [await pathsOf(), await pathsOf(), await pathsOf()];
     const needed = PROBLEMS.filter(({ severity }) => severity === "critical")

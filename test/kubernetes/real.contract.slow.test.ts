@@ -4,7 +4,7 @@ import { toFailure } from "../../src/lib/failure.ts";
 import { describeGrant } from "../../src/lib/kubernetes-role.ts";
 import { workloadContract } from "../contracts/workload.contract.ts";
 import { describeWith } from "../support/real.ts";
-import { startRealWorld, type RealWorld } from "./real-world.ts";
+import { startRealFixture, type RealFixture } from "./real-fixture.ts";
 
 const options = { signal: new AbortController().signal };
 
@@ -12,16 +12,16 @@ const options = { signal: new AbortController().signal };
 const BYSTANDER = "bystander";
 
 describeWith(["kube-apiserver", "etcd", "openbao", "openssl"], "a StatefulSet on the real API server", () => {
-  let world: RealWorld;
+  let fixture: RealFixture;
   beforeAll(async () => {
-    world = await startRealWorld("openbao");
+    fixture = await startRealFixture("openbao");
     const spec = { containers: [{ name: "idle", image: "idle" }] };
-    await world.api.admin("POST", "/api/v1/namespaces/vault/pods", { metadata: { name: BYSTANDER }, spec });
+    await fixture.api.admin("POST", "/api/v1/namespaces/vault/pods", { metadata: { name: BYSTANDER }, spec });
   });
-  afterAll(async () => await world[Symbol.asyncDispose]());
+  afterAll(async () => await fixture[Symbol.asyncDispose]());
 
   it("refuses every change of an object that has changed since, and responds to every read", async () => {
-    const { reads, changes } = await everyRequest(world.workload);
+    const { reads, changes } = await everyRequest(fixture.workload);
     expect(await failuresOf(reads)).toEqual([]);
     const refusals = await failuresOf(changes);
     expect(refusals.map(({ reason, message }) => [reason, /answered \d+/u.exec(message)?.[0]])).toEqual(
@@ -30,7 +30,7 @@ describeWith(["kube-apiserver", "etcd", "openbao", "openssl"], "a StatefulSet on
   });
 
   it("denies exactly one request for each verb that is taken from the Role, and names verb and resource", async () => {
-    const { workload, account, grants } = world;
+    const { workload, account, grants } = fixture;
     const { reads, changes } = await everyRequest(workload);
     expect(grants).toHaveLength(reads.length + changes.length);
     for (const missing of grants) {
@@ -44,7 +44,7 @@ describeWith(["kube-apiserver", "etcd", "openbao", "openssl"], "a StatefulSet on
   });
 
   it("makes a change although a controller has written the object's status since it was read", async () => {
-    const { workload, api } = world;
+    const { workload, api } = fixture;
     const pod = await workload.pod(BYSTANDER, options);
     if (pod === undefined) throw new Error(`there is no pod ${BYSTANDER}`);
     await api.admin("PATCH", `/api/v1/namespaces/vault/pods/${BYSTANDER}/status`, { status: { message: "written" } });
@@ -56,13 +56,13 @@ describeWith(["kube-apiserver", "etcd", "openbao", "openssl"], "a StatefulSet on
 
   describe("as the simulation", () => {
     workloadContract(() => ({
-      workload: world.workload,
-      unseal: async (pod) => await world.cluster.node(pod).unseal(),
+      workload: fixture.workload,
+      unseal: async (pod) => await fixture.cluster.node(pod).unseal(),
     }));
   });
 
   it("does not call a change refused while the API server is away, because it may have arrived", async () => {
-    const { workload, api } = world;
+    const { workload, api } = fixture;
     const statefulSet = await workload.statefulSet(options);
     await api.kill();
     await expect(workload.change({ kind: "scale", statefulSet, replicas: 3 }, options)).rejects.toMatchObject({

@@ -5,7 +5,7 @@ import { createManualTime } from "../runs/runner/manual-time.ts";
 
 const broken = async (): Promise<never> => await Promise.reject(new Error("the store is away"));
 
-function world(changes: (lock: TimedLock) => Partial<TimedLock> = () => ({})) {
+function createFixture(changes: (lock: TimedLock) => Partial<TimedLock> = () => ({})) {
   const time = createManualTime();
   const lock = createMemoryStore().timedLock;
   const hold = async () => await holdLock({ ...time, lock: { ...lock, ...changes(lock) }, name: "prod" });
@@ -14,7 +14,7 @@ function world(changes: (lock: TimedLock) => Partial<TimedLock> = () => ({})) {
 
 describe("holdLock", () => {
   it("keeps what it took for as long as it lives, and nobody else gets it", async () => {
-    const { time, hold } = world();
+    const { time, hold } = createFixture();
     const acquired = await hold();
 
     await time.advance(10 * LOCK_TTL_MS);
@@ -24,7 +24,7 @@ describe("holdLock", () => {
   });
 
   it("leaves it to the next at once when it is given back, and sets no timer more", async () => {
-    const { time, hold } = world();
+    const { time, hold } = createFixture();
     const acquired = await hold();
 
     await acquired?.release();
@@ -34,7 +34,7 @@ describe("holdLock", () => {
   });
 
   it("finds out that another took it while this process was stopped", async () => {
-    const { time, lock, hold } = world();
+    const { time, lock, hold } = createFixture();
     const acquired = await hold();
     expect(await lock.acquire("prod", { at: time.clock.now() + LOCK_TTL_MS, ttlMs: LOCK_TTL_MS })).toBeDefined();
 
@@ -46,7 +46,7 @@ describe("holdLock", () => {
 
   it("outlives a store that is away for a moment, but not for longer than the lock lives", async () => {
     let away = false;
-    const { time, hold } = world((lock) => ({
+    const { time, hold } = createFixture((lock) => ({
       renew: async (held, at) => await (away ? broken() : lock.renew(held, at)),
     }));
     const acquired = await hold();

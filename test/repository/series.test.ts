@@ -1,7 +1,7 @@
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "@jest/globals";
-import { createFullWorld } from "../exporter/full-page.ts";
+import { createFullFixture } from "../exporter/full-page.ts";
 import { serve } from "../exporter/serve.ts";
 import { root } from "./planted-tree.ts";
 
@@ -24,10 +24,10 @@ describe("the series of the exporter", () => {
   let documented: ReadonlySet<string>;
 
   beforeAll(async () => {
-    const world = await createFullWorld();
-    await using served = await serve({ ...world, passthrough: { mode: "all", include: [], exclude: [] } });
+    const fixture = await createFullFixture();
+    await using served = await serve({ ...fixture, passthrough: { mode: "all", include: [], exclude: [] } });
     const page = await (await fetch(`${served.url}/metrics`)).text();
-    await world.stop();
+    await fixture.stop();
     const goldens = await textsOf("test/fixtures/exposition", (name) => name.endsWith(".txt"));
     const series = [page, ...goldens].flatMap((text) => text.match(/^sealwatch_[a-z0-9_]+/gmu) ?? []);
     emitted = new Set(series);

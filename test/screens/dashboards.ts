@@ -12,26 +12,26 @@ import { renderDashboard, WIDTH } from "./render-dashboard.ts";
 import { QUIET } from "./quiet-chromium.ts";
 
 await using resources = new AsyncDisposableStack();
-const world = await watchCluster("vault", 10, resources);
+const fixture = await watchCluster("vault", 10, resources);
 
 /** One minute with so many logins a second. */
 async function minute(logins: number): Promise<void> {
   const end = Date.now() + 60_000;
-  while (Date.now() < end) await Promise.all([world.work(logins), delay(1000)]);
+  while (Date.now() < end) await Promise.all([fixture.work(logins), delay(1000)]);
 }
 
 await minute(1);
-await world.backUp();
-await world.finishRun();
+await fixture.backUp();
+await fixture.finishRun();
 await minute(4);
-await world.stepDown();
+await fixture.stepDown();
 await minute(1);
-await world.backUp();
+await fixture.backUp();
 await minute(1);
-await world.makeTrouble();
+await fixture.makeTrouble();
 await minute(1);
 
-const view = world.view();
+const view = fixture.view();
 const browser = resources.use(await chromium.launch({ executablePath: "/usr/bin/chromium", args: QUIET }));
 const page = await browser.newPage({ viewport: { width: WIDTH, height: 400 } });
 for (const board of BOARDS) {

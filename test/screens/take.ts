@@ -4,13 +4,13 @@
  */
 import { join } from "node:path";
 import type { Locator, Page } from "playwright-core";
-import { startDemoWorld, PEOPLE } from "../../src/demo/demo-world.ts";
+import { startDemoEnvironment, PEOPLE } from "../../src/demo/demo-environment.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { silentLogger } from "../../src/lib/logger.ts";
 import { packageRoot } from "../../src/lib/package/files.ts";
 import { ACTIONS } from "../../src/slack/ids.ts";
 import { demoPage } from "../acceptance/demo-clicks.ts";
-import { holds } from "../acceptance/night-world.ts";
+import { holds } from "../acceptance/night-fixture.ts";
 import { PHONE, startChromium } from "../web/browser.ts";
 
 async function take(name: string, shown: Page | Locator): Promise<void> {
@@ -20,9 +20,9 @@ async function take(name: string, shown: Page | Locator): Promise<void> {
   process.stdout.write(`docs/images/${name}.png\n`);
 }
 
-await using world = await startDemoWorld({ vaultBin: undefined, port: 0, logger: silentLogger });
+await using environment = await startDemoEnvironment({ vaultBin: undefined, port: 0, logger: silentLogger });
 await using browser = await startChromium();
-const { slack, app, pageUrl } = world;
+const { slack, app, pageUrl } = environment;
 
 const desktop = await browser.newPage({ viewport: { width: 1500, height: 900 } });
 await desktop.goto(pageUrl);

@@ -19,7 +19,7 @@ import type { VaultCluster } from "../../src/vault/cluster.ts";
 import { identify, memoryAlerts, memoryMessages, memoryRuns, type MemoryRuns } from "./memory.ts";
 import { GROUP_KEY, runbook, T0 } from "./timeline.ts";
 import { SEALED, nodeView } from "./status-views.ts";
-import { clusterOf } from "./world.ts";
+import { clusterOf } from "./fixture.ts";
 
 /** A bot whose Slack only checks what it is sent, by the stand-in's limits, and remembers it. */
 export type FakeBot = Bot & {

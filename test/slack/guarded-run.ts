@@ -5,7 +5,7 @@ import { compileProgram } from "../../src/runs/runner/compile-program.ts";
 import { createRunService, type RunningService } from "../../src/runs/runner/run-service.ts";
 import type { Store } from "../../src/runs/store/store.ts";
 import { createManualTime, settled } from "../runs/runner/manual-time.ts";
-import { cluster, goodOutside, registriesOf, runbookOf } from "../runs/runner/runner-world.ts";
+import { cluster, goodOutside, registriesOf, runbookOf } from "../runs/runner/runner-fixture.ts";
 
 /** The run that `startGuardedRun` starts. */
 export const RUN = "run-1";

@@ -24,9 +24,9 @@ const TOKEN = "s.CANARY-insight-0001";
 const NOW = Date.UTC(2026, 10, 22, 3, 4);
 const HOUR = 3_600_000;
 
-type World = AsyncDisposable & { readonly server: SimulatedCluster; readonly cluster: VaultCluster };
+type Fixture = AsyncDisposable & { readonly server: SimulatedCluster; readonly cluster: VaultCluster };
 
-async function openWorld(): Promise<World> {
+async function openFixture(): Promise<Fixture> {
   const server = await startSimulatedCluster({ clock: { now: () => Date.now() } });
   const collectors = createCollectors({ backups: [] });
   server.policy(
@@ -81,9 +81,9 @@ function handTimers() {
 
 describe("insight into a cluster", () => {
   it("reports the problems and every node's status, in the shared wording", async () => {
-    await using world = await openWorld();
-    for (const { name } of world.server.nodes.slice(1)) world.server.seal(name);
-    const view = await insightOf(world.cluster).cluster("prod");
+    await using fixture = await openFixture();
+    for (const { name } of fixture.server.nodes.slice(1)) fixture.server.seal(name);
+    const view = await insightOf(fixture.cluster).cluster("prod");
     expect(view).toMatchObject({ cluster: "prod", at: NOW, state: "Down" });
     expect(view?.problems[0]).toMatchObject({ severity: "critical", age: "first seen now (may be transient)" });
     expect(view?.nodes.map(({ word }) => word)).toEqual(["standby", "sealed", "sealed"]);
@@ -91,58 +91,58 @@ describe("insight into a cluster", () => {
   });
 
   it("reports the nodes, and what is unknown, when the token may read nothing", async () => {
-    await using world = await openWorld();
-    world.server.policy(TOKEN, []);
-    const view = await insightOf(world.cluster).cluster("prod");
+    await using fixture = await openFixture();
+    fixture.server.policy(TOKEN, []);
+    const view = await insightOf(fixture.cluster).cluster("prod");
     expect(view?.unknown).toContainEqual(expect.stringMatching(/^not known: .*leader-writes-nothing/u));
     expect(view?.nodes.map(({ state }) => state).sort()).toEqual(["active", "standby", "standby"]);
   });
 
   it("polls once for all callers within five seconds, and again after that", async () => {
-    await using world = await openWorld();
+    await using fixture = await openFixture();
     let now = NOW;
-    const insight = insightOf(world.cluster, { clock: { now: () => now } });
+    const insight = insightOf(fixture.cluster, { clock: { now: () => now } });
     const both = await Promise.all([insight.cluster("prod"), insight.cluster("prod")]);
     expect(both[0]).toBe(both[1]);
-    const { length } = world.server.calls;
+    const { length } = fixture.server.calls;
     now += 4999;
     await insight.cluster("prod");
-    expect(world.server.calls).toHaveLength(length);
+    expect(fixture.server.calls).toHaveLength(length);
     now += 1;
     await insight.cluster("prod");
-    expect(world.server.calls.length).toBeGreaterThan(length);
+    expect(fixture.server.calls.length).toBeGreaterThan(length);
   });
 
   it("polls again when the clock was set back", async () => {
-    await using world = await openWorld();
+    await using fixture = await openFixture();
     let now = NOW;
-    const insight = insightOf(world.cluster, { clock: { now: () => now } });
+    const insight = insightOf(fixture.cluster, { clock: { now: () => now } });
     await insight.cluster("prod");
     now -= HOUR;
     expect(await insight.cluster("prod")).toMatchObject({ at: NOW - HOUR });
   });
 
   it("gives what it found when the time is over, although a node hangs", async () => {
-    await using world = await openWorld();
+    await using fixture = await openFixture();
     const { timers, pass, begun } = handTimers();
-    const standby = world.server.nodes.find(({ name }) => name !== world.server.leader());
-    world.server.freeze(standby?.name ?? "");
-    const pending = insightOf(world.cluster, { timers }).cluster("prod");
-    while (world.server.calls.length < 9) await new Promise((resolve) => setImmediate(resolve));
+    const standby = fixture.server.nodes.find(({ name }) => name !== fixture.server.leader());
+    fixture.server.freeze(standby?.name ?? "");
+    const pending = insightOf(fixture.cluster, { timers }).cluster("prod");
+    while (fixture.server.calls.length < 9) await new Promise((resolve) => setImmediate(resolve));
     expect(begun.map(({ milliseconds }) => milliseconds)).toEqual([2500, 2900]);
     pass(2500);
     const facts = await pending;
     expect(facts?.nodes.find(({ name }) => name === standby?.name)?.state).toBe("silent");
     expect(facts?.nodes.filter(({ state }) => state === "active")).toHaveLength(1);
-    world.server.thaw(standby?.name ?? "");
+    fixture.server.thaw(standby?.name ?? "");
   });
 
   it("gives nothing after 2.9 seconds when a call heeds no signal", async () => {
-    await using world = await openWorld();
+    await using fixture = await openFixture();
     const { timers, pass } = handTimers();
     const hangs = async (): Promise<never> => await new Promise(() => {});
-    const nodes = world.cluster.nodes.map((node) => ({ ...node, health: hangs, sealStatus: hangs }));
-    const pending = insightOf({ ...world.cluster, nodes }, { timers }).cluster("prod");
+    const nodes = fixture.cluster.nodes.map((node) => ({ ...node, health: hangs, sealStatus: hangs }));
+    const pending = insightOf({ ...fixture.cluster, nodes }, { timers }).cluster("prod");
     pass(2900);
     expect(await pending).toBeUndefined();
   });
@@ -165,9 +165,9 @@ describe("insight into leases", () => {
   const IDS = ["database/creds/app/h1", "database/creds/app/h2", "auth/userpass/login/bob/h1"];
 
   it("reports how many there are and how many are stuck, and why none is counted by mount", async () => {
-    await using world = await openWorld();
-    world.server.setLeases({ total: 3, irrevocable: { "database/": 2 }, ids: IDS });
-    const facts = await insightOf(world.cluster).leases("prod");
+    await using fixture = await openFixture();
+    fixture.server.setLeases({ total: 3, irrevocable: { "database/": 2 }, ids: IDS });
+    const facts = await insightOf(fixture.cluster).leases("prod");
     expect(facts).toMatchObject({
       total: 3,
       irrevocable: 2,
@@ -177,7 +177,7 @@ describe("insight into leases", () => {
   });
 
   it("reports the largest ten mounts and when they were counted, from what the collector found", async () => {
-    await using world = await openWorld();
+    await using fixture = await openFixture();
     const samples = Array.from({ length: 12 }, (_, index) => ({
       labels: { mount: `m${index}/` },
       value: 100 - index,
@@ -196,22 +196,22 @@ describe("insight into leases", () => {
           },
         ]),
     };
-    const facts = await insightOf(world.cluster, { collectors: [walked], isOn: () => true }).leases("prod");
+    const facts = await insightOf(fixture.cluster, { collectors: [walked], isOn: () => true }).leases("prod");
     expect(facts.byMount).toHaveLength(10);
     expect(facts.byMount[0]).toEqual({ mount: "m0/", count: 100 });
     expect(facts).toMatchObject({ at: NOW - 60_000, why: undefined });
   });
 
   it("says that another replica walks, where one may", async () => {
-    await using world = await openWorld();
-    const facts = await insightOf(world.cluster, { isOn: () => true }).leases("prod");
+    await using fixture = await openFixture();
+    const facts = await insightOf(fixture.cluster, { isOn: () => true }).leases("prod");
     expect(facts.why).toContain("another replica walks");
   });
 
   it("says what the token lacks", async () => {
-    await using world = await openWorld();
-    world.server.policy(TOKEN, []);
-    const facts = await insightOf(world.cluster).leases("prod");
+    await using fixture = await openFixture();
+    fixture.server.policy(TOKEN, []);
+    const facts = await insightOf(fixture.cluster).leases("prod");
     expect(facts).toMatchObject({ total: undefined, irrevocable: undefined });
     expect(facts.why).toMatch(/cannot read .* on /u);
     expect(facts.why).not.toContain(TOKEN);

@@ -1,16 +1,16 @@
 import { describe, expect, it } from "@jest/globals";
 import { openPress, type Press } from "./publish/press.ts";
 import { alertGroup, gateOpened, started, T0 } from "./timeline.ts";
-import { CHANNEL, openWorld, textOf, until, type World } from "./world.ts";
+import { CHANNEL, openBotFixture, textOf, until, type BotFixture } from "./fixture.ts";
 
 const OTHER = "C0OTHER";
 const waits = { remindAfterMs: 3_600_000, escalateAfterMs: 3_600_000, escalateTo: undefined };
 
-function archive({ slack }: Pick<World, "slack">, archived = true): void {
+function archive({ slack }: Pick<BotFixture, "slack">, archived = true): void {
   slack.setChannel({ id: CHANNEL, name: "vault-incidents", archived });
 }
 
-async function untilRefused({ messages }: Pick<World, "messages">, isOver = false): Promise<void> {
+async function untilRefused({ messages }: Pick<BotFixture, "messages">, isOver = false): Promise<void> {
   await until(() => messages.all.get(`refusal:${CHANNEL}`)?.digest.includes(`"isOver":${isOver}`) === true);
 }
 
@@ -23,21 +23,21 @@ async function untilRetried({ calls }: Press, times: number): Promise<void> {
 
 describe("a channel that Slack refuses", () => {
   it("is named on Home and in /vault status, until a card gets through", async () => {
-    await using world = await openWorld();
+    await using fixture = await openBotFixture();
     const status = async (user: string): Promise<string> => {
-      await world.slack.as(user).slash("/vault", "status");
-      return textOf(await world.slack.waitForEphemeral(user, ({ text }) => text.includes("Status")));
+      await fixture.slack.as(user).slash("/vault", "status");
+      return textOf(await fixture.slack.waitForEphemeral(user, ({ text }) => text.includes("Status")));
     };
-    archive(world);
-    await world.alerts.put(alertGroup());
-    await untilRefused(world);
-    await world.slack.as("U0BOB").openHome();
+    archive(fixture);
+    await fixture.alerts.put(alertGroup());
+    await untilRefused(fixture);
+    await fixture.slack.as("U0BOB").openHome();
     const says = /cannot post in <#C0INCIDENTS>.*`is_archived`.*unarchive it/u;
-    expect(JSON.stringify(await world.slack.waitForHome("U0BOB", () => true))).toMatch(says);
+    expect(JSON.stringify(await fixture.slack.waitForHome("U0BOB", () => true))).toMatch(says);
     expect(await status("U0BOB")).toMatch(says);
 
-    archive(world, false);
-    await untilRefused(world, true);
+    archive(fixture, false);
+    await untilRefused(fixture, true);
     expect(await status("U0ALICE")).not.toContain("cannot post");
   });
 

@@ -5,7 +5,7 @@ import { startRun } from "../../src/slack/actions/start-run.ts";
 import { ACTIONS, BLOCKS, VIEWS } from "../../src/slack/ids.ts";
 import { memoryRuns, type MemoryRuns } from "./memory.ts";
 import { alertGroup, finished, GROUP_KEY, runbook, started } from "./timeline.ts";
-import { openWorld } from "./world.ts";
+import { openBotFixture } from "./fixture.ts";
 
 /** Starts as a store does: the run is there some turns later. */
 function startSlowly(runs: MemoryRuns): void {
@@ -71,36 +71,36 @@ describe("the form that an alert's button opened", () => {
       inputs: { cluster: "prod" },
       choices: { node: ["vault-2", "vault-1"] },
     });
-    await using world = await openWorld({ match });
-    startSlowly(world.runs);
-    await world.alerts.put(alertGroup());
-    world.runs.append("R0", started("R0", { surface: "slack", alertGroup: GROUP_KEY }));
-    await world.bot.idle();
-    await world.slack.as("U0BOB").click(world.slack.messages()[0] ?? "", ACTIONS.openRunbookForm);
-    await world.bot.idle();
-    const form = JSON.stringify(world.slack.views("U0BOB"));
+    await using fixture = await openBotFixture({ match });
+    startSlowly(fixture.runs);
+    await fixture.alerts.put(alertGroup());
+    fixture.runs.append("R0", started("R0", { surface: "slack", alertGroup: GROUP_KEY }));
+    await fixture.bot.idle();
+    await fixture.slack.as("U0BOB").click(fixture.slack.messages()[0] ?? "", ACTIONS.openRunbookForm);
+    await fixture.bot.idle();
+    const form = JSON.stringify(fixture.slack.views("U0BOB"));
     expect(form).toContain("Which *node*? The alerts name `vault-1`, `vault-2` (has a run).");
     expect(form.match(/(?<="value":")vault-\d/gu)).toEqual(["vault-1", "vault-2", "vault-0"]);
-    await world.slack.as("U0BOB").submit(VIEWS.startRun, { [BLOCKS.runInput("node")]: "vault-1" });
-    await world.bot.idle();
-    expect(world.runs.started.map(({ inputs }) => inputs)).toEqual([{ cluster: "prod", node: "vault-1" }]);
+    await fixture.slack.as("U0BOB").submit(VIEWS.startRun, { [BLOCKS.runInput("node")]: "vault-1" });
+    await fixture.bot.idle();
+    expect(fixture.runs.started.map(({ inputs }) => inputs)).toEqual([{ cluster: "prod", node: "vault-1" }]);
   });
 
   it("starts one run when two people submit it, and closes with a message for the second", async () => {
-    await using world = await openWorld({ match: () => ({ runbook: runbook.id, inputs: { cluster: "prod" } }) });
-    startSlowly(world.runs);
-    await world.alerts.put(alertGroup());
-    world.bot.publishAlert(alertGroup());
-    await world.bot.idle();
-    const [card] = world.slack.messages();
-    for (const user of ["U0ALICE", "U0BOB"]) await world.slack.as(user).click(card ?? "", ACTIONS.openRunbookForm);
-    await world.bot.idle();
+    await using fixture = await openBotFixture({ match: () => ({ runbook: runbook.id, inputs: { cluster: "prod" } }) });
+    startSlowly(fixture.runs);
+    await fixture.alerts.put(alertGroup());
+    fixture.bot.publishAlert(alertGroup());
+    await fixture.bot.idle();
+    const [card] = fixture.slack.messages();
+    for (const user of ["U0ALICE", "U0BOB"]) await fixture.slack.as(user).click(card ?? "", ACTIONS.openRunbookForm);
+    await fixture.bot.idle();
     const filled = { [BLOCKS.runInput("node")]: "vault-2" };
     for (const user of ["U0ALICE", "U0BOB"])
-      expect(await world.slack.as(user).submit(VIEWS.startRun, filled)).toEqual({ outcome: "closed" });
-    await world.bot.idle();
-    expect(world.runs.started).toHaveLength(1);
-    const reply = await world.slack.waitForEphemeral("U0BOB", () => true);
+      expect(await fixture.slack.as(user).submit(VIEWS.startRun, filled)).toEqual({ outcome: "closed" });
+    await fixture.bot.idle();
+    expect(fixture.runs.started).toHaveLength(1);
+    const reply = await fixture.slack.waitForEphemeral("U0BOB", () => true);
     expect(reply.text).toContain("This run is already open: started by alice");
   });
 });

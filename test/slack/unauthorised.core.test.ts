@@ -2,8 +2,8 @@ import { describe, expect, it } from "@jest/globals";
 import type { SlackRefusal } from "../../src/slack/observer.ts";
 import { ACTIONS, BLOCKS, VIEWS, writeValue } from "../../src/slack/ids.ts";
 import { RUN } from "./guarded-run.ts";
-import { openGuarded, type Guarded, type Mode } from "./guarded-world.ts";
-import { textOf } from "./world.ts";
+import { openGuarded, type Guarded, type Mode } from "./guarded-fixture.ts";
+import { textOf } from "./fixture.ts";
 
 /** Who pressed or submitted what; the private reply that they get. */
 type Attempt = {
@@ -16,14 +16,14 @@ type Attempt = {
 
 const approve =
   (who: string, value?: string) =>
-  async ({ world, isGate }: Guarded): Promise<unknown> =>
-    await world.slack.as(who).click(isGate, ACTIONS.approve, value);
+  async ({ fixture, isGate }: Guarded): Promise<unknown> =>
+    await fixture.slack.as(who).click(isGate, ACTIONS.approve, value);
 
 /** Presses a button of the gate's message after its value, or its id, was edited on the way. */
 const edited =
   (change: { readonly value?: string; readonly action_id?: string }) =>
-  async ({ world, isGate }: Guarded): Promise<unknown> => {
-    const message = world.slack.messages().find(isGate);
+  async ({ fixture, isGate }: Guarded): Promise<unknown> => {
+    const message = fixture.slack.messages().find(isGate);
     if (message === undefined) throw new Error("there is no gate");
     const button = {
       type: "button",
@@ -33,7 +33,7 @@ const edited =
       ...change,
     };
     const forged = { ...message, blocks: [{ type: "actions", block_id: "b", elements: [button] }] };
-    return await world.slack.as("U0BOB").click(forged, button.action_id);
+    return await fixture.slack.as("U0BOB").click(forged, button.action_id);
   };
 
 const ATTEMPTS: readonly Attempt[] = [
@@ -50,7 +50,7 @@ const ATTEMPTS: readonly Attempt[] = [
     name: "an approver who was taken out of the group a minute ago",
     who: "U0BOB",
     act: async (guarded) => {
-      await guarded.world.options.identify("U0BOB");
+      await guarded.fixture.options.identify("U0BOB");
       guarded.setApprovers();
       guarded.pass(60_000);
       await approve("U0BOB")(guarded);
@@ -62,7 +62,7 @@ const ATTEMPTS: readonly Attempt[] = [
     name: "an approver's account that is of another workspace",
     who: "U0BOB",
     act: async (guarded) => {
-      guarded.world.slack.changeUser("U0BOB", { teamId: "T0ELSEWHERE" });
+      guarded.fixture.slack.changeUser("U0BOB", { teamId: "T0ELSEWHERE" });
       await approve("U0BOB")(guarded);
     },
     reason: "other_workspace",
@@ -99,9 +99,9 @@ const ATTEMPTS: readonly Attempt[] = [
 ];
 
 /** What one person alone was shown: messages, and forms that opened. */
-function readBy({ world }: Guarded, who: string): string {
-  const messages = world.slack.ephemerals(who).map((message) => textOf(message));
-  const forms = world.slack.views(who).map(({ view, errors }) => JSON.stringify([view, errors]));
+function readBy({ fixture }: Guarded, who: string): string {
+  const messages = fixture.slack.ephemerals(who).map((message) => textOf(message));
+  const forms = fixture.slack.views(who).map(({ view, errors }) => JSON.stringify([view, errors]));
   return [...messages, ...forms].join("\n");
 }
 
@@ -110,7 +110,7 @@ describe.each(["socket", "http"] as const satisfies readonly Mode[])("over %s, w
     await using guarded = await openGuarded(mode);
     const before = await guarded.events();
     await act(guarded);
-    await guarded.world.bot.idle();
+    await guarded.fixture.bot.idle();
     expect(readBy(guarded, who)).toContain(words);
     expect(guarded.observer.refusals).toEqual([reason]);
     expect(await guarded.events()).toEqual(before);
@@ -118,14 +118,14 @@ describe.each(["socket", "http"] as const satisfies readonly Mode[])("over %s, w
 
   it("a click on a gate that was decided meanwhile", async () => {
     await using guarded = await openGuarded(mode);
-    const { world, isGate, service, gateId } = guarded;
-    const screen = world.slack.messages().find(isGate);
+    const { fixture, isGate, service, gateId } = guarded;
+    const screen = fixture.slack.messages().find(isGate);
     const by = { id: "carol", name: "carol", role: "approver", groups: [] } as const;
     const rejected = await service.request({ type: "reject", runId: RUN, gateId, by, reason: "not at noon" });
     expect(rejected.ok).toBe(true);
     const before = await guarded.events();
-    await world.slack.as("U0BOB").click(screen ?? "", ACTIONS.approve);
-    await world.bot.idle();
+    await fixture.slack.as("U0BOB").click(screen ?? "", ACTIONS.approve);
+    await fixture.bot.idle();
     expect(readBy(guarded, "U0BOB")).toContain("not at noon");
     expect(guarded.observer.refusals).toEqual(["stale"]);
     expect(await guarded.events()).toEqual(before);
@@ -134,7 +134,7 @@ describe.each(["socket", "http"] as const satisfies readonly Mode[])("over %s, w
   it("nobody else: the approver's click counts, so that all of these tests can fail", async () => {
     await using guarded = await openGuarded(mode);
     await approve("U0BOB")(guarded);
-    await guarded.world.bot.idle();
+    await guarded.fixture.bot.idle();
     expect(await guarded.events()).toContain("GateAgreed");
     expect(guarded.observer.refusals).toEqual([]);
   });
@@ -143,10 +143,10 @@ describe.each(["socket", "http"] as const satisfies readonly Mode[])("over %s, w
 describe("a form", () => {
   /** Opens the form of a gate for bob, and gives what his client would post. */
   async function openForm(guarded: Guarded) {
-    const { world, isGate } = guarded;
-    await world.slack.as("U0BOB").click(isGate, ACTIONS.confirmGate);
-    const { view, id } = await world.slack.waitForView("U0BOB", VIEWS.confirmGate);
-    await world.bot.idle();
+    const { fixture, isGate } = guarded;
+    await fixture.slack.as("U0BOB").click(isGate, ACTIONS.confirmGate);
+    const { view, id } = await fixture.slack.waitForView("U0BOB", VIEWS.confirmGate);
+    await fixture.bot.idle();
     const state = { values: { [BLOCKS.phrase]: { [ACTIONS.input]: { type: "plain_text_input", value: "prod" } } } };
     return (userId: string, change: object = {}) => ({
       type: "view_submission",
@@ -157,12 +157,12 @@ describe("a form", () => {
     });
   }
 
-  async function post({ world, url }: Guarded, payload: object): Promise<unknown> {
+  async function post({ fixture, url }: Guarded, payload: object): Promise<unknown> {
     const body = new URLSearchParams({ payload: JSON.stringify(payload) }).toString();
-    const headers = { "content-type": "application/x-www-form-urlencoded", ...world.slack.sign(body) };
+    const headers = { "content-type": "application/x-www-form-urlencoded", ...fixture.slack.sign(body) };
     const response = await fetch(url, { method: "POST", headers, body });
     const text = await response.text();
-    await world.bot.idle();
+    await fixture.bot.idle();
     return text === "" ? {} : JSON.parse(text);
   }
 
@@ -184,15 +184,15 @@ describe("a form", () => {
 
   it("for a gate that was decided while it lay open stays with the reason, and a new one does not open", async () => {
     await using guarded = await openGuarded("http", "destructive");
-    const screen = guarded.world.slack.messages().find(guarded.isGate);
+    const screen = guarded.fixture.slack.messages().find(guarded.isGate);
     const formOf = await openForm(guarded);
     const by = { id: "carol", name: "carol", role: "approver", groups: [] } as const;
     const request = { type: "reject", runId: RUN, gateId: guarded.gateId, by, reason: "not at noon" } as const;
     expect((await guarded.service.request(request)).ok).toBe(true);
     const before = await guarded.events();
     expect(JSON.stringify(await post(guarded, formOf("U0BOB")))).toContain("not at noon");
-    await guarded.world.slack.as("U0BOB").click(screen ?? "", ACTIONS.confirmGate);
-    await guarded.world.bot.idle();
+    await guarded.fixture.slack.as("U0BOB").click(screen ?? "", ACTIONS.confirmGate);
+    await guarded.fixture.bot.idle();
     expect(readBy(guarded, "U0BOB")).toContain("not at noon");
     expect(guarded.observer.refusals).toEqual(["stale", "stale"]);
     expect(await guarded.events()).toEqual(before);
@@ -222,8 +222,8 @@ describe("a request", () => {
     await using guarded = await openGuarded("http");
     const before = await guarded.events();
     await approve("U0CAROL")(guarded);
-    await guarded.world.bot.idle();
-    const sent = guarded.world.slack.lastRequest();
+    await guarded.fixture.bot.idle();
+    const sent = guarded.fixture.slack.lastRequest();
     const body = sent?.body.replaceAll("U0CAROL", "U0BOB") ?? "";
     const response = await fetch(guarded.url, { method: "POST", headers: sent?.headers ?? {}, body });
     expect(response.status).toBe(401);
@@ -234,15 +234,15 @@ describe("a request", () => {
   it("that is sent again changes nothing, at the same replica and at another", async () => {
     await using guarded = await openGuarded("http", "destructive");
     await using other = await guarded.replica();
-    await guarded.world.slack.as("U0BOB").click(guarded.isGate, ACTIONS.confirmGate);
-    await guarded.world.slack.waitForView("U0BOB", VIEWS.confirmGate);
-    await guarded.world.slack.as("U0BOB").submit(VIEWS.confirmGate, { [BLOCKS.phrase]: "prod" });
-    await guarded.world.bot.idle();
+    await guarded.fixture.slack.as("U0BOB").click(guarded.isGate, ACTIONS.confirmGate);
+    await guarded.fixture.slack.waitForView("U0BOB", VIEWS.confirmGate);
+    await guarded.fixture.slack.as("U0BOB").submit(VIEWS.confirmGate, { [BLOCKS.phrase]: "prod" });
+    await guarded.fixture.bot.idle();
     const after = await guarded.events();
     expect(after.filter((type) => type === "GateVoted")).toHaveLength(1);
-    const { status } = await guarded.world.slack.replayLast();
+    const { status } = await guarded.fixture.slack.replayLast();
     expect(status).toBe(401);
-    const sent = guarded.world.slack.lastRequest();
+    const sent = guarded.fixture.slack.lastRequest();
     // The other replica cannot know the signature; it knows what was taken.
     await fetch(other.url, { method: "POST", headers: sent?.headers ?? {}, body: sent?.body ?? "" });
     expect(guarded.observer.refusals).toEqual(["replayed"]);

@@ -9,13 +9,13 @@ import { recordingLogger } from "../app/recording-logger.ts";
 
 const TOKEN = "xoxb-000000000000-made-up-canary";
 
-type World = AsyncDisposable & {
+type Fixture = AsyncDisposable & {
   readonly slack: SlackStandIn;
   readonly directory: SlackDirectory;
   readonly logs: ReturnType<typeof recordingLogger>["entries"];
 };
 
-async function open(parts: Partial<SlackStandInOptions> = {}, timeoutMs?: number): Promise<World> {
+async function open(parts: Partial<SlackStandInOptions> = {}, timeoutMs?: number): Promise<Fixture> {
   const slack = await startSlackStandIn({
     botToken: TOKEN,
     appToken: "xapp-made-up",
@@ -44,8 +44,8 @@ describe("createSlackDirectory", () => {
     { name: "by handle, never another company's of the same", userGroup: "dba" },
     { name: "by handle as people write it", userGroup: "@dba" },
   ])("reads the members of a user group $name", async ({ userGroup }) => {
-    await using world = await open();
-    expect(await world.directory.members(userGroup)).toEqual(["U0ALICE", "U0BOB"]);
+    await using fixture = await open();
+    expect(await fixture.directory.members(userGroup)).toEqual(["U0ALICE", "U0BOB"]);
   });
 
   const ours = "E0OURS";
@@ -80,11 +80,11 @@ describe("createSlackDirectory", () => {
       kind: "stranger",
     },
   ])("calls $name a $kind", async ({ user, enterpriseId, kind }) => {
-    await using world = await open({
+    await using fixture = await open({
       users: [{ id: "U0BOB", name: "bob", ...user }],
       ...(enterpriseId === undefined ? {} : { enterpriseId }),
     });
-    expect(await world.directory.account("U0BOB")).toEqual({ kind, name: "bob" });
+    expect(await fixture.directory.account("U0BOB")).toEqual({ kind, name: "bob" });
   });
 
   it.each([
@@ -92,17 +92,17 @@ describe("createSlackDirectory", () => {
     { name: "without what moves a cursor or turns the text", wrote: "bob\u001B[2J\u202Ea", shown: "bob [2J a" },
     { name: "in at most sixty characters", wrote: "é".repeat(4000), shown: "é".repeat(60) },
   ])("gives the name $name", async ({ wrote, shown }) => {
-    await using world = await open({ users: [{ id: "U0BOB", name: wrote }] });
-    expect((await world.directory.account("U0BOB")).name).toBe(shown);
+    await using fixture = await open({ users: [{ id: "U0BOB", name: wrote }] });
+    expect((await fixture.directory.account("U0BOB")).name).toBe(shown);
   });
 
   it("requests the bot's identity only until it gets a response", async () => {
-    await using world = await open();
-    world.slack.failNext("auth.test", { status: 500 });
-    await expect(world.directory.account("U0ALICE")).rejects.toMatchObject({ reason: "unreachable" });
-    await world.directory.account("U0ALICE");
-    await world.directory.account("U0ALICE");
-    expect(world.slack.payloads().filter(({ via }) => via === "auth.test")).toHaveLength(2);
+    await using fixture = await open();
+    fixture.slack.failNext("auth.test", { status: 500 });
+    await expect(fixture.directory.account("U0ALICE")).rejects.toMatchObject({ reason: "unreachable" });
+    await fixture.directory.account("U0ALICE");
+    await fixture.directory.account("U0ALICE");
+    expect(fixture.slack.payloads().filter(({ via }) => via === "auth.test")).toHaveLength(2);
   });
 
   type Failing = { name: string; fault: Fault; reason: string; retryable: boolean; says: string };
@@ -139,60 +139,60 @@ describe("createSlackDirectory", () => {
     { name: "a broken connection", fault: "drop-after-effect", reason: "unreachable", retryable: true, says: "" },
     { name: "silence", fault: "silent", reason: "unreachable", retryable: true, says: "" },
   ])("throws and does not retry after $name", async ({ fault, reason, retryable, says }) => {
-    await using world = await open({}, fault === "silent" ? 100 : 20_000);
-    world.slack.failNext("usergroups.users.list", fault);
-    const failing = world.directory.members("S0DBA111");
+    await using fixture = await open({}, fault === "silent" ? 100 : 20_000);
+    fixture.slack.failNext("usergroups.users.list", fault);
+    const failing = fixture.directory.members("S0DBA111");
     await expect(failing).rejects.toMatchObject({ name: "FailureError", reason, retryable });
     await expect(failing).rejects.toThrow("cannot read the members of user group S0DBA111 from Slack: ");
     await expect(failing).rejects.toThrow(says);
-    expect(world.slack.payloads().map(({ via }) => via)).toEqual(["auth.test", "usergroups.users.list"]);
+    expect(fixture.slack.payloads().map(({ via }) => via)).toEqual(["auth.test", "usergroups.users.list"]);
   });
 
   it("names the other scope where an account is refused", async () => {
-    await using world = await open();
-    world.slack.failNext("users.info", { error: "missing_scope" });
-    await expect(world.directory.account("U0ALICE")).rejects.toThrow("the app lacks the scope users:read");
+    await using fixture = await open();
+    fixture.slack.failNext("users.info", { error: "missing_scope" });
+    await expect(fixture.directory.account("U0ALICE")).rejects.toThrow("the app lacks the scope users:read");
   });
 
   it("says that a handle is nobody's", async () => {
-    await using world = await open();
-    await expect(world.directory.members("@ops")).rejects.toMatchObject({
+    await using fixture = await open();
+    await expect(fixture.directory.members("@ops")).rejects.toMatchObject({
       reason: "not-found",
       message: "cannot read the members of user group @ops from Slack: Slack has no user group @ops",
     });
   });
 
   it("says that an account is nobody's", async () => {
-    await using world = await open();
-    await expect(world.directory.account("U0EVE")).rejects.toMatchObject({ reason: "not-found" });
+    await using fixture = await open();
+    await expect(fixture.directory.account("U0EVE")).rejects.toMatchObject({ reason: "not-found" });
   });
 
   it.each(["plan_upgrade_required", "paid_teams_only", "paid_only"])(
     "says once in the log that the plan has no user groups (%s)",
     async (error) => {
-      await using world = await open();
+      await using fixture = await open();
       for (let call = 0; call < 3; call++) {
-        world.slack.failNext("usergroups.users.list", { error });
-        await expect(world.directory.members("S0DBA111")).rejects.toMatchObject({
+        fixture.slack.failNext("usergroups.users.list", { error });
+        await expect(fixture.directory.members("S0DBA111")).rejects.toMatchObject({
           reason: "refused",
           message:
             "cannot read the members of user group S0DBA111 from Slack: the workspace's plan has no user groups; list people under access.people",
         });
       }
-      expect(world.logs).toEqual([
+      expect(fixture.logs).toEqual([
         ["warn", "this slack workspace's plan has no user groups; only people who are listed hold roles", {}],
       ]);
     },
   );
 
   it("respects Slack's rate limit and never reveals the token", async () => {
-    await using world = await open();
+    await using fixture = await open();
     const failures: string[] = [];
     for (let call = 0; call < 21; call++)
-      await world.directory.members("S0DBA111").catch((error: unknown) => failures.push(String(error)));
+      await fixture.directory.members("S0DBA111").catch((error: unknown) => failures.push(String(error)));
     expect(failures).toHaveLength(1);
     expect(failures[0]).toContain("the rate limit was reached");
-    expect(`${failures.join("")}${JSON.stringify(world.logs)}`).not.toContain(TOKEN);
+    expect(`${failures.join("")}${JSON.stringify(fixture.logs)}`).not.toContain(TOKEN);
   });
 });
 
@@ -201,13 +201,16 @@ describe("a directory with a token of the whole organisation", () => {
   const sisters = { id: "S0SISTER", handle: "dba", users: ["U0CAROL"], teamId: "T0SISTER" };
 
   it.each(["S0SISTER", "@dba"])("reads the members of %s in the workspace that has it", async (userGroup) => {
-    await using world = await open({ ...orgWide, userGroups: [sisters] });
-    expect(await world.directory.members(userGroup)).toEqual(["U0CAROL"]);
+    await using fixture = await open({ ...orgWide, userGroups: [sisters] });
+    expect(await fixture.directory.members(userGroup)).toEqual(["U0CAROL"]);
   });
 
   it("chooses none of two groups with one handle", async () => {
-    await using world = await open({ ...orgWide, userGroups: [sisters, { id: "S0DBA111", handle: "dba", users: [] }] });
-    await expect(world.directory.members("dba")).rejects.toThrow(
+    await using fixture = await open({
+      ...orgWide,
+      userGroups: [sisters, { id: "S0DBA111", handle: "dba", users: [] }],
+    });
+    await expect(fixture.directory.members("dba")).rejects.toThrow(
       "several workspaces have a user group @dba (S0DBA111, S0SISTER); write the id of the right one",
     );
   });

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from "@jest/globals";
 import { waitFor } from "../../src/demo/wait-for.ts";
-import { startKubernetesDrill, type KubernetesDrillWorld } from "../runbooks/drills/on-kubernetes.ts";
+import { startKubernetesDrill, type KubernetesDrillFixture } from "../runbooks/drills/on-kubernetes.ts";
 import { requireBinary } from "../support/binaries.ts";
 import { isReady, isTerminating, pathOf, type Pod, type Snapshot } from "../support/kubernetes/objects.ts";
 import { selfHealerPath } from "../support/kubernetes/self-healers.ts";
@@ -15,35 +15,35 @@ describeWith(
   ["kube-apiserver", "etcd", "openbao", "openbao-previous", "openssl"],
   "the played controllers of Kubernetes",
   () => {
-    let world: KubernetesDrillWorld;
+    let fixture: KubernetesDrillFixture;
     beforeAll(async () => {
-      world = await startKubernetesDrill(
+      fixture = await startKubernetesDrill(
         { nodes: 3, seal: { type: "static" }, binary: requireBinary("openbao-previous") },
         { pods: { images: { [NEW_IMAGE]: requireBinary("openbao") }, graceSeconds: 2, selfHealers: [ARGO] } },
       );
     });
-    afterAll(async () => await world[Symbol.asyncDispose]());
+    afterAll(async () => await fixture[Symbol.asyncDispose]());
 
-    const podPath = (...below: string[]): string => pathOf(world.pods, "pods", ...below);
+    const podPath = (...below: string[]): string => pathOf(fixture.pods, "pods", ...below);
     const evict = async (name: string) =>
-      await world.api.admin("POST", podPath(name, "eviction"), {
+      await fixture.api.admin("POST", podPath(name, "eviction"), {
         apiVersion: "policy/v1",
         kind: "Eviction",
         metadata: { name },
       });
     const until = async (what: string, holds: (snapshot: Snapshot) => boolean) =>
-      await waitFor(what, async () => holds(await world.pods.read()) || undefined, { everyMs: 200 });
+      await waitFor(what, async () => holds(await fixture.pods.read()) || undefined, { everyMs: 200 });
     const successorOf = async ({ metadata }: Pod): Promise<Pod> =>
-      await world.pods.waitForPod(metadata.name, (pod) => pod.metadata.uid !== metadata.uid && isReady(pod));
+      await fixture.pods.waitForPod(metadata.name, (pod) => pod.metadata.uid !== metadata.uid && isReady(pod));
 
     it("let sealwatch find the nodes at their pods' addresses", async () => {
-      expect((await world.scrape()).match(/^sealwatch_node_up\{.*\} 1$/gmu)).toHaveLength(3);
+      expect((await fixture.scrape()).match(/^sealwatch_node_up\{.*\} 1$/gmu)).toHaveLength(3);
     });
 
     it("replace an evicted pod, even a frozen one, from the new image, and allow no second eviction meanwhile", async () => {
-      const before = await world.pods.waitForPod("vault-2");
-      await world.pods.setImage(NEW_IMAGE);
-      world.cluster.node("vault-2").suspend();
+      const before = await fixture.pods.waitForPod("vault-2");
+      await fixture.pods.setImage(NEW_IMAGE);
+      fixture.cluster.node("vault-2").suspend();
 
       await evict("vault-2");
 
@@ -55,18 +55,18 @@ describeWith(
     });
 
     it("restart a process that died while the API server was away, and serve the log of each", async () => {
-      await world.api.kill();
-      await world.cluster.node("vault-2").kill();
-      await world.api.start();
+      await fixture.api.kill();
+      await fixture.cluster.node("vault-2").kill();
+      await fixture.api.start();
 
-      const pod = await world.pods.waitForPod(
+      const pod = await fixture.pods.waitForPod(
         "vault-2",
         (each) => containerOf(each)?.restartCount === 1 && isReady(each),
       );
 
       expect(containerOf(pod)?.lastState?.terminated?.exitCode).toBe(137);
       const log = async (query: string) =>
-        String(await world.api.admin("GET", `${podPath("vault-2", "log")}?${query}`));
+        String(await fixture.api.admin("GET", `${podPath("vault-2", "log")}?${query}`));
       const [current, previous] = [await log("sinceSeconds=600"), await log("previous=true")];
       expect([current, previous].map((text) => text.match(/server started!/gu)?.length)).toEqual([1, 1]);
       expect(current).not.toBe(previous);
@@ -74,42 +74,46 @@ describeWith(
     });
 
     it("keep a deleted claim while its pod exists, and give the next pod an empty one", async () => {
-      await world.pods.hold("vault-2", "until a new claim");
-      const before = await world.pods.waitForPod(
+      await fixture.pods.hold("vault-2", "until a new claim");
+      const before = await fixture.pods.waitForPod(
         "vault-2",
         (pod) => containerOf(pod)?.state?.waiting?.reason === "CrashLoopBackOff",
       );
-      await world.api.admin("DELETE", pathOf(world.pods, "persistentvolumeclaims", "data-vault-2"));
+      await fixture.api.admin("DELETE", pathOf(fixture.pods, "persistentvolumeclaims", "data-vault-2"));
       await until("the claim terminating", ({ claims }) => claims.some(isTerminating));
 
       await evict("vault-2");
 
       await successorOf(before);
-      expect((await world.pods.read()).claims.filter((claim) => !isTerminating(claim))).toHaveLength(3);
-      expect(await world.api.admin("GET", podPath("vault-2", "log"))).toContain("successfully joined the raft cluster");
+      expect((await fixture.pods.read()).claims.filter((claim) => !isTerminating(claim))).toHaveLength(3);
+      expect(await fixture.api.admin("GET", podPath("vault-2", "log"))).toContain(
+        "successfully joined the raft cluster",
+      );
     });
 
     it("roll outdated pods down to the partition", async () => {
-      const [first, second] = [await world.pods.waitForPod("vault-0"), await world.pods.waitForPod("vault-1")];
+      const [first, second] = [await fixture.pods.waitForPod("vault-0"), await fixture.pods.waitForPod("vault-1")];
       const updateStrategy = { type: "RollingUpdate", rollingUpdate: { partition: 1 } };
 
-      await world.api.admin("PATCH", pathOf(world.pods, "statefulsets", "vault"), { spec: { updateStrategy } });
+      await fixture.api.admin("PATCH", pathOf(fixture.pods, "statefulsets", "vault"), { spec: { updateStrategy } });
 
       expect(containerOf(await successorOf(second))?.image).toBe(NEW_IMAGE);
-      expect((await world.pods.pod("vault-0"))?.metadata.uid).toBe(first.metadata.uid);
+      expect((await fixture.pods.pod("vault-0"))?.metadata.uid).toBe(first.metadata.uid);
     });
 
     it("undo a scaling until the self-healer is stopped, and then end every process", async () => {
       const scale = async () =>
-        await world.api.admin("PATCH", pathOf(world.pods, "statefulsets", "vault", "scale"), { spec: { replicas: 0 } });
+        await fixture.api.admin("PATCH", pathOf(fixture.pods, "statefulsets", "vault", "scale"), {
+          spec: { replicas: 0 },
+        });
       await scale();
       await until("the replicas back", ({ set }) => set.spec.replicas === 3);
 
-      await world.api.admin("PATCH", selfHealerPath(ARGO), { spec: { syncPolicy: { automated: null } } });
+      await fixture.api.admin("PATCH", selfHealerPath(ARGO), { spec: { syncPolicy: { automated: null } } });
       await scale();
 
       await until("no pod", ({ pods, set }) => pods.length === 0 && set.spec.replicas === 0);
-      expect(world.cluster.nodes.map(({ pid }) => pid)).toEqual([undefined, undefined, undefined]);
+      expect(fixture.cluster.nodes.map(({ pid }) => pid)).toEqual([undefined, undefined, undefined]);
     });
   },
 );

@@ -10,7 +10,7 @@ import { PEOPLE, type PersonName } from "./slack-people.ts";
 const PATIENCE_MS = 30_000;
 
 /** sealwatch, the stand-in for Slack, and what says as Alertmanager that an alert fires. */
-export type SlackWorld = {
+export type SlackFixture = {
   readonly app: WholeApp;
   readonly slack: SlackStandIn;
   readonly alert: (status: "firing" | "resolved", labels: Readonly<Record<string, string>>) => Promise<void>;
@@ -22,21 +22,21 @@ export type Beginning =
   | { readonly command: string; readonly by?: PersonName };
 
 /** Begins a run in Slack and gives its id. */
-export async function begin(world: SlackWorld, beginning: Beginning): Promise<string> {
+export async function begin(fixture: SlackFixture, beginning: Beginning): Promise<string> {
   const { by = "alice" } = beginning;
   if ("alert" in beginning) {
-    await world.alert("firing", { alertname: beginning.alert, ...beginning.labels });
-    return await openRunbook(world, by, [beginning.alert]);
+    await fixture.alert("firing", { alertname: beginning.alert, ...beginning.labels });
+    return await openRunbook(fixture, by, [beginning.alert]);
   }
-  return await newRunOf(world, async () => {
-    const { outcome } = await world.slack.as(PEOPLE[by]).slash(COMMAND, beginning.command);
+  return await newRunOf(fixture, async () => {
+    const { outcome } = await fixture.slack.as(PEOPLE[by]).slash(COMMAND, beginning.command);
     if (outcome !== "acked") throw new Error(`cannot type "${beginning.command}": Slack says ${outcome}`);
   });
 }
 
 /** Presses "Open runbook" on the alert's card that holds these texts, fills in these inputs if the card asks for some, and gives the id of the run. */
 export async function openRunbook(
-  world: Pick<SlackWorld, "app" | "slack">,
+  fixture: Pick<SlackFixture, "app" | "slack">,
   person: PersonName,
   texts: readonly string[],
   inputs: Readonly<Record<string, string>> = {},
@@ -44,19 +44,19 @@ export async function openRunbook(
   const values = Object.entries(inputs).map(([name, value]) => [BLOCKS.runInput(name), value] as const);
   const actions = [ACTIONS.openRunbook, ...(values.length === 0 ? [] : [ACTIONS.openRunbookForm])];
   const actionOf = (message: StandInMessage) => actions.find((id) => holds(message, ...texts, `"action_id":"${id}"`));
-  const card = await world.slack.waitForMessage(
+  const card = await fixture.slack.waitForMessage(
     (message) => message.threadTs === undefined && actionOf(message) !== undefined,
     PATIENCE_MS,
   );
   const action = actionOf(card) ?? ACTIONS.openRunbook;
-  return await newRunOf(world, async () => {
-    await press(world, person, card, action);
+  return await newRunOf(fixture, async () => {
+    await press(fixture, person, card, action);
     if (action === ACTIONS.openRunbook) return;
-    await submit(world, person, VIEWS.startRun, Object.fromEntries(values), "started");
+    await submit(fixture, person, VIEWS.startRun, Object.fromEntries(values), "started");
   });
 }
 
-async function newRunOf({ app }: Pick<SlackWorld, "app">, deed: () => Promise<unknown>): Promise<string> {
+async function newRunOf({ app }: Pick<SlackFixture, "app">, deed: () => Promise<unknown>): Promise<string> {
   const before = new Set((await app.core.runs.list({ limit: 100 })).map(({ run }) => run.id));
   await deed();
   return await waitFor(
@@ -67,23 +67,23 @@ async function newRunOf({ app }: Pick<SlackWorld, "app">, deed: () => Promise<un
 }
 
 /** Presses "Done" under a manual step. */
-export async function confirmWork(world: SlackWorld, { run }: LoadedRun, person: PersonName): Promise<void> {
-  const message = await findPrompt(world, run.id, `manual:${stepOf(run)}:`);
-  await press(world, person, message, ACTIONS.manualDone);
+export async function confirmWork(fixture: SlackFixture, { run }: LoadedRun, person: PersonName): Promise<void> {
+  const message = await findPrompt(fixture, run.id, `manual:${stepOf(run)}:`);
+  await press(fixture, person, message, ACTIONS.manualDone);
 }
 
 /** Presses the answer under a question, or types it into the form; gives "answered" or what the person was told. */
 export async function answer(
-  world: SlackWorld,
+  fixture: SlackFixture,
   { run }: LoadedRun,
   person: PersonName,
   value: string,
 ): Promise<string> {
-  const message = await findPrompt(world, run.id, `asking:${stepOf(run)}:`);
+  const message = await findPrompt(fixture, run.id, `asking:${stepOf(run)}:`);
   const options = run.status === "open" ? answerOptions(run) : [];
   if (options.length > 0) {
     await press(
-      world,
+      fixture,
       person,
       message,
       numbered(
@@ -93,13 +93,13 @@ export async function answer(
     );
     return "answered";
   }
-  await press(world, person, message, ACTIONS.answer);
-  return await submit(world, person, VIEWS.answer, { [BLOCKS.answer]: value }, "answered");
+  await press(fixture, person, message, ACTIONS.answer);
+  return await submit(fixture, person, VIEWS.answer, { [BLOCKS.answer]: value }, "answered");
 }
 
 /** Approves the gate that stands open, typing the phrase if one is asked for; gives "approved" or what the person was told. */
 export async function approve(
-  world: SlackWorld,
+  fixture: SlackFixture,
   { run }: LoadedRun,
   person: PersonName,
   phrase = "prod",
@@ -108,62 +108,62 @@ export async function approve(
     throw new Error(`the run stands at no gate: ${run.status === "open" ? JSON.stringify(run.phase) : "it is over"}`);
   const { gate } = run.phase;
   const action = gate.phrase === undefined ? ACTIONS.approve : ACTIONS.confirmGate;
-  const message = await world.slack.waitForMessage(
+  const message = await fixture.slack.waitForMessage(
     (candidate) => holds(candidate, `"action_id":"${action}"`, `${run.id}:${gate.id}`),
     PATIENCE_MS,
   );
-  await press(world, person, message, action);
+  await press(fixture, person, message, action);
   if (gate.phrase === undefined) return "approved";
-  return await submit(world, person, VIEWS.confirmGate, { [BLOCKS.phrase]: phrase }, "approved");
+  return await submit(fixture, person, VIEWS.confirmGate, { [BLOCKS.phrase]: phrase }, "approved");
 }
 
 /** Presses "Try again" where a step failed. */
-export async function retry(world: SlackWorld, { run }: LoadedRun, person: PersonName): Promise<void> {
-  const message = await findPrompt(world, run.id, `stuck:${stepOf(run)}:`);
-  await press(world, person, message, ACTIONS.retry);
+export async function retry(fixture: SlackFixture, { run }: LoadedRun, person: PersonName): Promise<void> {
+  const message = await findPrompt(fixture, run.id, `stuck:${stepOf(run)}:`);
+  await press(fixture, person, message, ACTIONS.retry);
 }
 
 /** Presses "Skip", "Abort", or either answer to a call of unknown outcome, and gives the reason; gives the given word or what the person was told. */
 export async function giveUp(
-  world: SlackWorld,
+  fixture: SlackFixture,
   { run }: LoadedRun,
   person: PersonName,
   how: { readonly what: "skip" | "abort" | "markDone" | "retry"; readonly reason: string },
 ): Promise<string> {
   if (how.what === "skip" && run.status === "open" && exitLabels(run).skip !== undefined) {
-    await press(world, person, await findPrompt(world, run.id, `manual:${stepOf(run)}:`), ACTIONS.leave);
+    await press(fixture, person, await findPrompt(fixture, run.id, `manual:${stepOf(run)}:`), ACTIONS.leave);
     return how.what;
   }
   const action = how.what === "retry" ? ACTIONS.retryUnknown : ACTIONS[how.what];
   // The message of an earlier question keeps its buttons until Slack has taken the edit.
   const question = how.what === "abort" ? "" : `run:${run.id}/${questionOf(run)}`;
-  const message = await world.slack.waitForMessage(
+  const message = await fixture.slack.waitForMessage(
     (candidate) =>
       JSON.stringify(candidate.metadata ?? {}).includes(question) &&
       holds(candidate, `"action_id":"${action}"`, run.id),
     PATIENCE_MS,
   );
-  await press(world, person, message, action);
-  return await submit(world, person, VIEWS[how.what], { [BLOCKS.reason]: how.reason }, how.what);
+  await press(fixture, person, message, action);
+  return await submit(fixture, person, VIEWS[how.what], { [BLOCKS.reason]: how.reason }, how.what);
 }
 
 /** Presses "Reject" at the gate that stands open and says why; gives "rejected" or what the person was told. */
 export async function reject(
-  world: SlackWorld,
+  fixture: SlackFixture,
   { run }: LoadedRun,
   person: PersonName,
   reason: string,
 ): Promise<string> {
-  const message = await world.slack.waitForMessage(
+  const message = await fixture.slack.waitForMessage(
     (candidate) => holds(candidate, `"action_id":"${ACTIONS.reject}"`, run.id),
     PATIENCE_MS,
   );
-  await press(world, person, message, ACTIONS.reject);
-  return await submit(world, person, VIEWS.rejectGate, { [BLOCKS.reason]: reason }, "rejected");
+  await press(fixture, person, message, ACTIONS.reject);
+  return await submit(fixture, person, VIEWS.rejectGate, { [BLOCKS.reason]: reason }, "rejected");
 }
 
 async function press(
-  { slack }: Pick<SlackWorld, "slack">,
+  { slack }: Pick<SlackFixture, "slack">,
   person: PersonName,
   { ts }: StandInMessage,
   action: string,
@@ -173,7 +173,7 @@ async function press(
 }
 
 async function submit(
-  world: Pick<SlackWorld, "slack">,
+  fixture: Pick<SlackFixture, "slack">,
   person: PersonName,
   form: string,
   values: Readonly<Record<string, string>>,
@@ -183,20 +183,20 @@ async function submit(
   const view = await waitFor(
     `${form} of ${person}`,
     async () =>
-      world.slack
+      fixture.slack
         .views(PEOPLE[person])
         .find(({ view: rendered, id }) => id !== "" && JSON.stringify(rendered).includes(`"${block}"`)),
     { timeoutMs: PATIENCE_MS },
   );
-  const hands = world.slack.as(PEOPLE[person]);
+  const hands = fixture.slack.as(PEOPLE[person]);
   const outcome = await hands.submit(view.id, values);
   if (outcome.outcome !== "errors") return successText;
   await hands.close(view.id);
   return Object.values(outcome.errors).join(" ");
 }
 
-async function findPrompt(world: SlackWorld, runId: string, key: string): Promise<StandInMessage> {
-  return await world.slack.waitForMessage(
+async function findPrompt(fixture: SlackFixture, runId: string, key: string): Promise<StandInMessage> {
+  return await fixture.slack.waitForMessage(
     (message) => JSON.stringify(message.metadata ?? {}).includes(`run:${runId}/${key}`) && holds(message, "action_id"),
     PATIENCE_MS,
   );

@@ -10,10 +10,10 @@ const NOTICED_MS = 120_000;
  * Waits until Prometheus has exactly these problems, each as `name` or `name location`, and `sealwatch status` has too.
  * Returns what that says.
  */
-export async function expectReported(world: TroubledWorld, wanted: readonly string[], timeoutMs = NOTICED_MS) {
+export async function expectReported(fixture: TroubledWorld, wanted: readonly string[], timeoutMs = NOTICED_MS) {
   const begun = performance.now();
   const isReported = async (): Promise<true> => {
-    const reported = (await world.prometheus.query("sealwatch_problem")).flatMap(({ metric }) =>
+    const reported = (await fixture.prometheus.query("sealwatch_problem")).flatMap(({ metric }) =>
       hasAlert(metric["problem"])
         ? [`${metric["problem"]} ${metric["mount"] ?? metric["vault_node"] ?? ""}`.trim()]
         : [],
@@ -26,14 +26,14 @@ export async function expectReported(world: TroubledWorld, wanted: readonly stri
   const names = wanted.map((each) => each.replace(/ .*/u, "")).toSorted();
   // The terminal continues from the store, which is written a second after a scrape.
   const problems = await waitFor("the same in sealwatch status", async () => {
-    const [report] = JSON.parse(await world.terminal("status", "--json")) as readonly StatusReport[];
+    const [report] = JSON.parse(await fixture.terminal("status", "--json")) as readonly StatusReport[];
     const shown = (report?.problems ?? []).filter(({ problem }) => hasAlert(problem));
     const reported = shown.map(({ problem }) => problem).toSorted();
     if (reported.join() !== names.join()) throw new Error(`it says ${JSON.stringify(report)}`);
     return shown;
   });
   process.stderr.write(
-    `${world.cluster.product}, after ${seconds} s: ${problems.map(({ says, detail }) => `${says} (${detail})`).join(" ")}\n`,
+    `${fixture.cluster.product}, after ${seconds} s: ${problems.map(({ says, detail }) => `${says} (${detail})`).join(" ")}\n`,
   );
   return problems;
 }

@@ -62,16 +62,16 @@ const EVENTS: Readonly<Record<string, (life: Life) => Promise<unknown>>> = {
 export async function liveHealthily(life: HealthyLife): Promise<LifeSeen> {
   const { product, minutes, report, ...clusterOptions } = life;
   const binary = requireBinary(`${product}-previous`);
-  await using world = await startTroubledWorld(
+  await using fixture = await startTroubledWorld(
     { binary, nodes: 3, links: true, tls: false, ...clusterOptions },
     {},
     { scrapeMs: USUAL_SCRAPE_MS, readInterval: `${USUAL_SCRAPE_MS}ms` },
   );
-  const { cluster, prometheus, stopApp } = world;
+  const { cluster, prometheus, stopApp } = fixture;
   await write(cluster, "sys/mounts/load", { type: "kv" });
   const nodeAt = (turn: number) => cluster.node(`vault-${turn % 3}`);
-  world.hold(every(1000 / USUAL_PER_SECOND, async (turn) => await put(cluster, nodeAt(turn).address, turn)));
-  await world.beginScrapes();
+  fixture.hold(every(1000 / USUAL_PER_SECOND, async (turn) => await put(cluster, nodeAt(turn).address, turn)));
+  await fixture.beginScrapes();
   const betweenMs = (minutes * 60_000) / (Object.keys(EVENTS).length + 1);
   await pause(betweenMs);
   for (const [name, happen] of Object.entries(EVENTS)) {
@@ -79,7 +79,7 @@ export async function liveHealthily(life: HealthyLife): Promise<LifeSeen> {
     await Promise.all([happen({ ...life, cluster, prometheus, stopApp }), pause(betweenMs)]);
     await waitUntilSettled(cluster);
   }
-  return await readLife(world);
+  return await readLife(fixture);
 }
 
 /** Of an hour it lasts three minutes: longer than any alert waits that a lagging standby could raise. */

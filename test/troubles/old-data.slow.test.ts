@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, it } from "@jest/globals";
 import { dataDirectory } from "../../src/demo/openbao/server-config.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
-import { startDrill } from "../runbooks/drills/drill-world.ts";
+import { startDrill } from "../runbooks/drills/drill-fixture.ts";
 import { standbysOf } from "../runbooks/drills/seen.ts";
 import { describeOnBoth } from "../support/real.ts";
 import { waitUntilSettled } from "../support/settled.ts";
@@ -62,13 +62,13 @@ describeOnBoth(["vault", "openbao", "prometheus", "alertmanager"], "old data aft
   playTroubles(product, TROUBLES);
 
   it("is named until the lost write is back, by doing what status advises", async () => {
-    await using world = await startDrill({ product, nodes: 3, tls: false }, { runbooks: ["diagnose"] });
-    const { cluster } = world;
+    await using fixture = await startDrill({ product, nodes: 3, tls: false }, { runbooks: ["diagnose"] });
+    const { cluster } = fixture;
     const waitForProblem = async (problem, nodes) =>
       await waitFor(
         `${problem} at ${nodes.length} nodes`,
         async () => {
-          const lines = (await world.scrape())
+          const lines = (await fixture.scrape())
             .split("\n")
             .filter(
               (line) => line.includes(`problem="${problem}",vault_node`) && line.startsWith("sealwatch_problem{"),
@@ -80,14 +80,14 @@ describeOnBoth(["vault", "openbao", "prometheus", "alertmanager"], "old data aft
         { everyMs: 1000, timeoutMs: 90_000 },
       );
     const read = async () => (await cluster.call(await cluster.activeNode(), "GET", "recovered/new")).statusCode;
-    await world.scrape();
+    await fixture.scrape();
 
     const { survivor, old } = await recoverLeader(cluster);
     await write(cluster, "recovered/new", { kept: "yes" });
     await waitForProblem("non-member", old);
     for (const step of ["kill", "start", "unseal"]) {
       await survivor[step]();
-      expect(await world.scrape()).toContain('problem="non-member",vault_node');
+      expect(await fixture.scrape()).toContain('problem="non-member",vault_node');
     }
     await cluster.activeNode();
 

@@ -41,8 +41,8 @@ function startBursts({ cluster }: TroubledWorld, { requests }: Clients): Disposa
   });
 }
 
-async function live(world: TroubledWorld, clients: Clients): Promise<void> {
-  const { cluster, prometheus, stopApp } = world;
+async function live(fixture: TroubledWorld, clients: Clients): Promise<void> {
+  const { cluster, prometheus, stopApp } = fixture;
   const { jobLogin, credentials } = clients.requests;
   const runJob = async (milliseconds: number): Promise<void> => {
     const job = every(250, async (turn) => await (turn % 2 === 0 ? jobLogin : credentials)(await cluster.activeNode()));
@@ -73,15 +73,15 @@ describeOnBoth(["vault", "openbao", "postgresql", "prometheus", "alertmanager"],
     "raise no alert: bursts, a batch job that ends, wrong passwords, 404s, a step-down and restarts",
     async () => {
       const scraping = { scrapeMs: SCRAPE_MS, readInterval: `${SCRAPE_MS}ms` };
-      await using world = await startTroubledWorld({ product, nodes: 3, tls: false, multiplier: 5 }, {}, scraping);
-      const clients = world.hold(await startClients(world.cluster));
-      await world.beginScrapes();
-      world.hold(startBursts(world, clients));
+      await using fixture = await startTroubledWorld({ product, nodes: 3, tls: false, multiplier: 5 }, {}, scraping);
+      const clients = fixture.hold(await startClients(fixture.cluster));
+      await fixture.beginScrapes();
+      fixture.hold(startBursts(fixture, clients));
 
-      await live(world, clients);
+      await live(fixture, clients);
 
-      const ever = async (series: string) => await world.prometheus.query(`max_over_time(${series}[1d]) > 0`);
-      expect(await alertsEver(world.prometheus)).toEqual([]);
+      const ever = async (series: string) => await fixture.prometheus.query(`max_over_time(${series}[1d]) > 0`);
+      expect(await alertsEver(fixture.prometheus)).toEqual([]);
       expect(await ever(`sealwatch_problem{problem=~"${OF_CLIENTS.join("|")}"}`)).toEqual([]);
       // The failures were seen, and found harmless.
       expect(await ever('sealwatch_mount_failures_total{mount="auth/userpass/"}')).toHaveLength(1);

@@ -32,13 +32,13 @@ export function playTroubles(product: ServerProduct, troubles: readonly Trouble[
         const { extraConfig = "", rules = "impatient" } = trouble;
         const isShipped = rules === "shipped";
         const scrapeMs = isShipped ? USUAL_SCRAPE_MS : HANGING_SCRAPE_MS;
-        await using world = await startTroubledWorld(
+        await using fixture = await startTroubledWorld(
           { product, nodes: 3, tls, extraConfig },
           isShipped ? {} : await impatient(),
           { scrapeMs, readInterval: `${scrapeMs}ms` },
         );
-        world.hold(await startApplication(world.cluster));
-        await play(world, trouble);
+        fixture.hold(await startApplication(fixture.cluster));
+        await play(fixture, trouble);
       },
       LONGEST_MS + problemOf(trouble.problem).settlesMs,
     );
@@ -65,45 +65,45 @@ function testCaseOf(trouble: Trouble, { name, alert = name }: Problem): AlertTes
   };
 }
 
-async function play(world: TroubledWorld, trouble: Trouble): Promise<void> {
+async function play(fixture: TroubledWorld, trouble: Trouble): Promise<void> {
   const { harmful = [], beside = [] } = trouble;
   const problem = problemOf(trouble.problem);
-  const { node, heal } = await make(world, trouble);
+  const { node, heal } = await make(fixture, trouble);
   const sentence = fill(problem.says, { cluster: "prod", node });
   const sought: Sought = { problem, sentence };
   const series = `sealwatch_problem{problem="${problem.name}",vault_node="${node ?? ""}"}`;
 
-  await waitForSeries(world.prometheus, series);
-  await waitForAlertAt(world, sought);
-  await waitForOnly(world, [problem], beside.map(problemOf));
+  await waitForSeries(fixture.prometheus, series);
+  await waitForAlertAt(fixture, sought);
+  await waitForOnly(fixture, [problem], beside.map(problemOf));
 
-  const opened = await openFromCard(world, sought, node);
+  const opened = await openFromCard(fixture, sought, node);
   expect(oneLine(opened.said)).toContain(trouble.finding ?? sentence);
   expect(oneLine(opened.said)).toContain(trouble.advice ?? fill(problem.helps, { cluster: "prod", node }));
   expect(harmfulOffers(opened, harmful)).toEqual([]);
 
   for (const command of ["status", "doctor"])
-    expect(`${command}: ${oneLine(await world.terminal(command))}`).toContain(sentence);
-  expect(await forbiddenNow(world)).toEqual(expect.arrayContaining([...harmful]));
+    expect(`${command}: ${oneLine(await fixture.terminal(command))}`).toContain(sentence);
+  expect(await forbiddenNow(fixture)).toEqual(expect.arrayContaining([...harmful]));
 
   if (heal !== undefined) {
     await heal();
     const evaluatedQuery = `sealwatch_problem_judged{problem="${problem.name}"} == 1`;
-    await waitForSeries(world.prometheus, `${evaluatedQuery} unless on () ${series} and on () ${ONE_LEADER}`);
+    await waitForSeries(fixture.prometheus, `${evaluatedQuery} unless on () ${series} and on () ${ONE_LEADER}`);
   }
 }
 
 const ONE_LEADER = "sealwatch_cluster_active_nodes == 1";
 
-async function make(world: TroubledWorld, trouble: Trouble): Promise<Made> {
+async function make(fixture: TroubledWorld, trouble: Trouble): Promise<Made> {
   const watch = async (): Promise<TroubledWorld["prometheus"]> => {
-    await world.beginScrapes();
-    await waitForSeries(world.prometheus, `${ONE_LEADER} and on () ${MEMBERS_KNOWN}`);
-    await waitForOnly(world, []);
-    return world.prometheus;
+    await fixture.beginScrapes();
+    await waitForSeries(fixture.prometheus, `${ONE_LEADER} and on () ${MEMBERS_KNOWN}`);
+    await waitForOnly(fixture, []);
+    return fixture.prometheus;
   };
-  const made = await trouble.make({ ...world, watch });
-  await world.beginScrapes();
+  const made = await trouble.make({ ...fixture, watch });
+  await fixture.beginScrapes();
   return made;
 }
 

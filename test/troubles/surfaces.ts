@@ -58,25 +58,25 @@ export type Opened = {
 
 /** Waits for the alert's card that shows the sentence, and opens its runbook there. */
 export async function openFromCard(
-  world: TroubledWorld,
+  fixture: TroubledWorld,
   { problem, sentence }: Sought,
   node: string | undefined,
 ): Promise<Opened> {
   const inJson = JSON.stringify(line(sentence)).slice(1, -1);
-  return await openAndRead(world, [problem.alert ?? "", inJson], node === undefined ? {} : { node });
+  return await openAndRead(fixture, [problem.alert ?? "", inJson], node === undefined ? {} : { node });
 }
 
 /** Opens the runbook on the card that holds these texts, lets it go on until it needs people, and aborts it there. */
 export async function openAndRead(
-  world: TroubledWorld,
+  fixture: TroubledWorld,
   texts: readonly string[],
   inputs: Readonly<Record<string, string>>,
 ): Promise<Opened> {
-  const runId = await openRunbook(world, "alice", texts, inputs);
-  const loaded = await seeRun(world, runId, "wait for people, or end", ({ run }) => isWaiting(run));
-  const events = (await world.app.core.store.runs.read(runId)).map(({ event }) => event);
+  const runId = await openRunbook(fixture, "alice", texts, inputs);
+  const loaded = await seeRun(fixture, runId, "wait for people, or end", ({ run }) => isWaiting(run));
+  const events = (await fixture.app.core.store.runs.read(runId)).map(({ event }) => event);
   const { run } = loaded;
-  if (run.status === "open") await giveUp(world, loaded, "alice", { what: "abort", reason: "it was read" });
+  if (run.status === "open") await giveUp(fixture, loaded, "alice", { what: "abort", reason: "it was read" });
   return {
     runbook: run.runbook.id,
     said: events.flatMap(textsOf).join("\n"),
@@ -115,7 +115,7 @@ export function harmfulOffers({ offered }: Opened, harmful: readonly Remedy[]): 
  * true beside them: a consequence may come before its cause, and must not stay.
  */
 export async function waitForOnly(
-  world: TroubledWorld,
+  fixture: TroubledWorld,
   wanted: readonly Problem[],
   beside: readonly Problem[] = [],
 ): Promise<void> {
@@ -124,12 +124,12 @@ export async function waitForOnly(
   const allowed = namesOf([...wanted, ...beside, ...PROBLEMS.filter(({ alert }) => alert === undefined)]);
   const scrapes = new Set<number | undefined>();
   const isRight = async (): Promise<true | undefined> => {
-    const reported = await reportedNames(world);
+    const reported = await reportedNames(fixture);
     if (reported.some((name) => !allowed.includes(name)) || namesOf(wanted).some((name) => !reported.includes(name))) {
       scrapes.clear();
       throw new Error(`told is: ${reported.join(", ")}`);
     }
-    const [scrape] = await world.prometheus.query('timestamp(up{job="sealwatch"})');
+    const [scrape] = await fixture.prometheus.query('timestamp(up{job="sealwatch"})');
     return scrapes.add(scrape?.value).size >= 2 ? true : undefined;
   };
   await waitFor(`only [${namesOf(wanted).join(", ")}]`, isRight, { timeoutMs: PATIENCE_MS, everyMs: 500 });
@@ -148,7 +148,7 @@ async function reportedNames({ prometheus, alertmanager }: TroubledWorld): Promi
 }
 
 /** Names what `sealwatch status` says must not be done now. */
-export async function forbiddenNow(world: TroubledWorld): Promise<readonly Remedy[]> {
-  const [report] = JSON.parse(await world.terminal("status", "--json")) as readonly StatusReport[];
+export async function forbiddenNow(fixture: TroubledWorld): Promise<readonly Remedy[]> {
+  const [report] = JSON.parse(await fixture.terminal("status", "--json")) as readonly StatusReport[];
   return (report?.problems ?? []).flatMap(({ forbids }) => forbids.map(({ remedy }) => remedy));
 }

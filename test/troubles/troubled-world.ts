@@ -2,7 +2,7 @@ import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import type { Tuning } from "../../src/alerting/tune-rules.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
-import { startDrill, type DrillOptions, type DrillWorld } from "../runbooks/drills/drill-world.ts";
+import { startDrill, type DrillOptions, type DrillFixture } from "../runbooks/drills/drill-fixture.ts";
 import type { TestClusterOptions } from "../support/openbao.ts";
 import { startPrometheus, type RunningPrometheus, type ScrapeJob } from "../support/prometheus.ts";
 import { impatient, TEST_CASE_SPEED, writeRules } from "../support/rules.ts";
@@ -11,7 +11,7 @@ import { saveSnapshot } from "./operator.ts";
 import { startShippedAlertmanager, type ShippedAlertmanager } from "./shipped-alertmanager.ts";
 
 /** A real cluster with a fresh backup, the whole of sealwatch beside it, and a real Prometheus and Alertmanager between them and Slack. */
-export type TroubledWorld = DrillWorld & {
+export type TroubledWorld = DrillFixture & {
   readonly prometheus: RunningPrometheus;
   readonly alertmanager: ShippedAlertmanager;
   /** The folder in which backups land. */
@@ -24,11 +24,11 @@ export type TroubledWorld = DrillWorld & {
   readonly hold: <T extends AsyncDisposable | Disposable>(resource: T) => T;
 };
 
-/** The backup that every such world begins with. */
+/** The backup that every such fixture begins with. */
 export const FIRST_BACKUP = "first.snap";
 
 /** sealwatch's configuration, and how often it is scraped. */
-export type WorldOptions = DrillOptions & {
+export type IncidentFixtureOptions = DrillOptions & {
   /** Default 3000, at which the shortest range of sped-up rules holds three scrapes. */
   readonly scrapeMs?: number;
 };
@@ -42,7 +42,7 @@ export const HANGING_SCRAPE_MS = 4000;
 export async function startTroubledWorld(
   cluster: TestClusterOptions,
   tuning: Tuning,
-  { scrapeMs = 3000, ...options }: WorldOptions = {},
+  { scrapeMs = 3000, ...options }: IncidentFixtureOptions = {},
 ): Promise<TroubledWorld> {
   await using resources = new AsyncDisposableStack();
   const { path: backups } = resources.use(await temporaryDirectory());

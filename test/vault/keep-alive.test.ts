@@ -27,35 +27,35 @@ async function start({ isImpatient = false } = {}) {
 
 describe("keep-alive connections", () => {
   it("leave a poll only the new connection of its probe, until they are ten minutes old", async () => {
-    await using world = await start();
-    await world.poll();
-    expect(world.relay.connections()).toBe(4 + 1);
-    world.time.now = 601_000;
-    await world.poll();
-    expect(world.relay.connections()).toBe(4 + 1 + 4);
+    await using fixture = await start();
+    await fixture.poll();
+    expect(fixture.relay.connections()).toBe(4 + 1);
+    fixture.time.now = 601_000;
+    await fixture.poll();
+    expect(fixture.relay.connections()).toBe(4 + 1 + 4);
   });
 
   it.each(["silently", "with a reset"] as const)("are no fault of the node when they are dropped %s", async (how) => {
-    await using world = await start({ isImpatient: how === "silently" });
-    world.relay.forget(how);
-    expect(await world.poll()).toMatchObject({ state: "active", refusals: [] });
+    await using fixture = await start({ isImpatient: how === "silently" });
+    fixture.relay.forget(how);
+    expect(await fixture.poll()).toMatchObject({ state: "active", refusals: [] });
   });
 
   it("do not hide that a node refuses new ones", async () => {
-    await using world = await start();
-    world.relay.refuseNew();
-    expect(await world.poll()).toMatchObject({ state: "unreachable" });
+    await using fixture = await start();
+    fixture.relay.refuseNew();
+    expect(await fixture.poll()).toMatchObject({ state: "unreachable" });
   });
 
   it("carry no change", async () => {
-    await using world = await start();
-    await world.transport.request({
+    await using fixture = await start();
+    await fixture.transport.request({
       method: "PUT",
       path: "sys/unseal",
       token: "none",
       body: { reset: true },
       accept: [400],
     });
-    expect(world.relay.connections()).toBe(4 + 1);
+    expect(fixture.relay.connections()).toBe(4 + 1);
   });
 });

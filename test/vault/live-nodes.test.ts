@@ -15,7 +15,7 @@ function clusterOf(
   found: readonly DiscoveredNode[] = [],
   config: Partial<ClusterAddress> = {},
 ) {
-  const world = { found };
+  const fixture = { found };
   const opened: string[] = [];
   const closed: string[] = [];
   const reported: string[] = [];
@@ -26,7 +26,7 @@ function clusterOf(
       identityMemory: { load: () => undefined, save: () => {} },
       discovery: {
         kind: "dns",
-        nodes: () => world.found,
+        nodes: () => fixture.found,
         status: () => ({ stale: false, lastSuccessAt: 1 }),
       },
       report: ({ message }) => void reported.push(message),
@@ -50,7 +50,7 @@ function clusterOf(
     },
   );
   const names = (): readonly string[] => cluster.nodes.map(({ name }) => name);
-  return { world, cluster, names, opened, closed, reported, unreadable };
+  return { fixture, cluster, names, opened, closed, reported, unreadable };
 }
 
 describe("a cluster whose nodes are discovered", () => {
@@ -62,13 +62,13 @@ describe("a cluster whose nodes are discovered", () => {
   });
 
   it("has the configured nodes and then those that were found, as they come and go", () => {
-    const { world, names, cluster, opened } = clusterOf([at("vault-0")], [at("vault-1")]);
+    const { fixture, names, cluster, opened } = clusterOf([at("vault-0")], [at("vault-1")]);
     expect(names()).toEqual(["vault-0", "vault-1"]);
 
-    world.found = [at("vault-1"), at("vault-2")];
+    fixture.found = [at("vault-1"), at("vault-2")];
     expect(names()).toEqual(["vault-0", "vault-1", "vault-2"]);
     expect(cluster.node("vault-2").address).toBe("http://vault-2:8200");
-    world.found = [at("vault-2")];
+    fixture.found = [at("vault-2")];
 
     expect(names()).toEqual(["vault-0", "vault-2"]);
     expect(() => cluster.node("vault-1")).toThrow("cannot find node vault-1 in prod");
@@ -76,11 +76,11 @@ describe("a cluster whose nodes are discovered", () => {
   });
 
   it("keeps a node for as long as it is found where it was, and the list for as long as nothing changes", () => {
-    const { world, cluster } = clusterOf([at("vault-0")], [at("vault-1"), at("vault-2")]);
+    const { fixture, cluster } = clusterOf([at("vault-0")], [at("vault-1"), at("vault-2")]);
     const nodes = cluster.nodes;
     expect(cluster.nodes).toBe(nodes);
 
-    world.found = [{ ...at("vault-1") }, at("vault-2", "http://elsewhere:8200")];
+    fixture.found = [{ ...at("vault-1") }, at("vault-2", "http://elsewhere:8200")];
 
     expect(cluster.nodes[0]).toBe(nodes[0]);
     expect(cluster.nodes[1]).toBe(nodes[1]);
@@ -115,10 +115,10 @@ describe("a cluster whose nodes are discovered", () => {
     await using server = await startRawServer(
       json(503, { initialized: true, sealed: true, standby: true, server_time_utc: 1, version: "2.7.2" }),
     );
-    const { world, cluster } = clusterOf([]);
+    const { fixture, cluster } = clusterOf([]);
     expect(await cluster.product()).toBe("unknown");
 
-    world.found = [at("vault-0", server.address)];
+    fixture.found = [at("vault-0", server.address)];
 
     expect(await cluster.product()).toBe("openbao");
     await expect(cluster.activeNode()).rejects.toThrow("vault-0: ");
@@ -132,12 +132,12 @@ describe("a cluster whose nodes are discovered", () => {
       markRequested();
       void responded.then(() => json(200, { ha_enabled: true, leader_address: "" })(response, request));
     });
-    const { world, cluster, names, closed } = clusterOf([], [at("vault-0", server.address)]);
+    const { fixture, cluster, names, closed } = clusterOf([], [at("vault-0", server.address)]);
     const node = cluster.node("vault-0");
     const call = node.leader();
     await requested;
 
-    world.found = [];
+    fixture.found = [];
     expect(names()).toEqual([]);
     respond();
 
@@ -149,10 +149,10 @@ describe("a cluster whose nodes are discovered", () => {
 
   it("sends nothing to the address of a node that went before its first call", async () => {
     await using server = await startRawServer(json(200, { ha_enabled: true, leader_address: "" }));
-    const { world, cluster, names } = clusterOf([], [at("vault-0", server.address)]);
+    const { fixture, cluster, names } = clusterOf([], [at("vault-0", server.address)]);
     const node = cluster.node("vault-0");
 
-    world.found = [];
+    fixture.found = [];
     expect(names()).toEqual([]);
 
     await expect(node.leader()).rejects.toMatchObject({ reason: "unreachable", obstacle: "own-side" });
@@ -160,10 +160,10 @@ describe("a cluster whose nodes are discovered", () => {
   });
 
   it("leaves out a node whose files cannot be read, says so once, and takes it in when they can", async () => {
-    const { world, names, unreadable, reported, cluster } = clusterOf([at("vault-0")]);
+    const { fixture, names, unreadable, reported, cluster } = clusterOf([at("vault-0")]);
     unreadable.add("vault-1");
 
-    world.found = [at("vault-1"), at("vault-2")];
+    fixture.found = [at("vault-1"), at("vault-2")];
     expect(names()).toEqual(["vault-0", "vault-2"]);
     expect(names()).toEqual(["vault-0", "vault-2"]);
     expect(reported).toEqual(["cannot read the CA of vault-1"]);
@@ -177,11 +177,11 @@ describe("a cluster whose nodes are discovered", () => {
 
 describe("how many nodes there should be", () => {
   it("is the most that there ever were", () => {
-    const { world, cluster } = clusterOf([at("vault-0")]);
+    const { fixture, cluster } = clusterOf([at("vault-0")]);
     expect(cluster.expectedNodes).toBe(1);
-    world.found = [at("vault-1"), at("vault-2")];
+    fixture.found = [at("vault-1"), at("vault-2")];
     expect(cluster.expectedNodes).toBe(3);
-    world.found = [at("vault-0")];
+    fixture.found = [at("vault-0")];
 
     expect(cluster.nodes).toHaveLength(1);
     expect(cluster.expectedNodes).toBe(3);

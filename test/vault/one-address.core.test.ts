@@ -55,65 +55,65 @@ async function atStandby(simulation: Partial<SimulationOptions> = {}, config: Pa
 
 describe.each(["vault", "openbao"] as const)("through a standby of %s", (product) => {
   it("the other nodes are found, and get no token", async () => {
-    await using world = await atStandby({ product });
-    expect(await world.find()).toEqual(["entry", "vault-0", "vault-2"]);
-    const leader = await world.cluster.activeNode();
+    await using fixture = await atStandby({ product });
+    expect(await fixture.find()).toEqual(["entry", "vault-0", "vault-2"]);
+    const leader = await fixture.cluster.activeNode();
 
     expect(leader.name).toBe("vault-0");
     expect((await leader.raftConfiguration()).servers).toHaveLength(3);
     await expect(leader.stream(sysMetrics)).rejects.toMatchObject({ reason: "standby" });
     await expect(leader.seal()).rejects.toMatchObject({ reason: "standby" });
-    await expect(world.cluster.node("vault-2").seal()).rejects.toMatchObject({ reason: "standby" });
-    expect([...world.tokenWentTo]).toEqual(["entry"]);
-    expect(world.simulated.calls.filter(({ method }) => method !== "GET")).toEqual([]);
+    await expect(fixture.cluster.node("vault-2").seal()).rejects.toMatchObject({ reason: "standby" });
+    expect([...fixture.tokenWentTo]).toEqual(["entry"]);
+    expect(fixture.simulated.calls.filter(({ method }) => method !== "GET")).toEqual([]);
   });
 
   it("a removed node is no longer watched, and a run in any process can still name it", async () => {
-    await using world = await atStandby({ product });
-    await world.find();
-    await world.simulated.stop("vault-2");
-    const leader = await world.cluster.activeNode();
+    await using fixture = await atStandby({ product });
+    await fixture.find();
+    await fixture.simulated.stop("vault-2");
+    const leader = await fixture.cluster.activeNode();
     await leader.change({ method: "POST", path: "sys/storage/raft/remove-peer", body: { server_id: "vault-2" } });
 
-    expect(await world.find()).toEqual(["entry", "vault-0"]);
-    expect(await raftPeers.read(world.context, { node: "vault-2" })).toMatchObject({ peer_known: false, voters: 2 });
+    expect(await fixture.find()).toEqual(["entry", "vault-0"]);
+    expect(await raftPeers.read(fixture.context, { node: "vault-2" })).toMatchObject({ peer_known: false, voters: 2 });
 
-    const nodes = [{ name: "entry", address: world.cluster.node("entry").address }];
+    const nodes = [{ name: "entry", address: fixture.cluster.node("entry").address }];
     await using other = await atStandby({ product }, { nodes });
-    other.cluster.oneAddress?.recall(world.cluster.oneAddress?.survey());
-    expect(other.cluster.node("vault-2").address).toBe(world.simulated.nodes[2]?.address);
+    other.cluster.oneAddress?.recall(fixture.cluster.oneAddress?.survey());
+    expect(other.cluster.node("vault-2").address).toBe(fixture.simulated.nodes[2]?.address);
   });
 
   it("no gate promises a seal that would miss its node", async () => {
-    await using world = await atStandby({ product });
-    await world.find();
+    await using fixture = await atStandby({ product });
+    await fixture.find();
 
-    expect(await sealCluster.preconditions(world.context, { cluster: "prod" })).toContainEqual(
+    expect(await sealCluster.preconditions(fixture.context, { cluster: "prod" })).toContainEqual(
       expect.objectContaining({ name: "stops", ok: false }),
     );
-    expect(await sealNode.preconditions(world.context, { node: "vault-0" })).toContainEqual(
+    expect(await sealNode.preconditions(fixture.context, { node: "vault-0" })).toContainEqual(
       expect.objectContaining({ name: "address", ok: false }),
     );
   });
 
   it("nodes that only sealwatch cannot reach stay hidden, and a dead leader is not believed in", async () => {
-    await using world = await atStandby({ product });
-    world.cutOff.add("vault-2");
+    await using fixture = await atStandby({ product });
+    fixture.cutOff.add("vault-2");
 
-    expect(await world.find()).toEqual(["entry"]);
-    expect((await world.cluster.activeNode()).name).toBe("entry");
-    for (const name of ["vault-2", "vault-0"]) await world.simulated.stop(name);
-    await expect(world.cluster.activeNode()).rejects.toMatchObject({ reason: "no-leader" });
+    expect(await fixture.find()).toEqual(["entry"]);
+    expect((await fixture.cluster.activeNode()).name).toBe("entry");
+    for (const name of ["vault-2", "vault-0"]) await fixture.simulated.stop(name);
+    await expect(fixture.cluster.activeNode()).rejects.toMatchObject({ reason: "no-leader" });
   });
 });
 
 it("a seal is not done while a member that was never found may be unsealed", async () => {
-  await using world = await atStandby({ product: "openbao", deadAfterMs: 0 });
-  world.simulated.seal("vault-2");
-  expect(await world.find()).toEqual(["entry", "vault-0"]);
-  for (const name of ["vault-1", "vault-0"]) world.simulated.seal(name);
+  await using fixture = await atStandby({ product: "openbao", deadAfterMs: 0 });
+  fixture.simulated.seal("vault-2");
+  expect(await fixture.find()).toEqual(["entry", "vault-0"]);
+  for (const name of ["vault-1", "vault-0"]) fixture.simulated.seal(name);
 
-  expect(await probeAllSeals(world.context)).toMatchObject({ verdict: "unknown" });
+  expect(await probeAllSeals(fixture.context)).toMatchObject({ verdict: "unknown" });
 });
 
 it.each([
@@ -138,44 +138,44 @@ it.each([
   ["another cluster", "theirs", 0],
   ["a node that denies it", undefined, 1],
 ])("sealing through a load balancer that leads to %s ends at once", async (_what, clusterId, calls) => {
-  await using world = await atStandby();
-  const node = world.cluster.node("entry");
+  await using fixture = await atStandby();
+  const node = fixture.cluster.node("entry");
   const seal = jest.fn(async () => {
     throw new FailureError({ reason: "denied", retryable: false, message: "cannot seal: permission denied" });
   });
   const health = async () => ({ ...(await node.health()), ...(clusterId && { clusterId }) });
 
-  await expect(sealThroughBalancer(world.context, { ...node, health, seal })).rejects.toThrow("cannot seal");
+  await expect(sealThroughBalancer(fixture.context, { ...node, health, seal })).rejects.toThrow("cannot seal");
   expect(seal).toHaveBeenCalledTimes(calls);
 });
 
 it("sealing through a balancer queries again after a response without a cluster id", async () => {
-  await using world = await atStandby();
-  const node = world.context.cluster.node("entry");
+  await using fixture = await atStandby();
+  const node = fixture.context.cluster.node("entry");
   const seal = jest.fn(async () => {
     throw new FailureError({ reason: "denied", retryable: false, message: "cannot seal" });
   });
   const health = jest.fn(async () => await node.health());
   health.mockResolvedValueOnce({ ...(await node.health()), clusterId: undefined });
 
-  await expect(sealThroughBalancer(world.context, { ...node, health, seal })).rejects.toThrow("cannot seal");
+  await expect(sealThroughBalancer(fixture.context, { ...node, health, seal })).rejects.toThrow("cannot seal");
   expect([health.mock.calls.length, seal.mock.calls.length]).toEqual([2, 1]);
 });
 
 it("another cluster gets no token and supplies no nodes", async () => {
-  await using world = await atStandby({}, { clusterId: "ours" });
+  await using fixture = await atStandby({}, { clusterId: "ours" });
 
-  expect(await world.find()).toEqual(["entry"]);
-  expect(world.tokenWentTo.size).toBe(0);
+  expect(await fixture.find()).toEqual(["entry"]);
+  expect(fixture.tokenWentTo.size).toBe(0);
 });
 
 it("without raft a stopped node is missed for an hour, and then forgotten", async () => {
-  await using world = await atStandby({ storage: "consul" });
-  await world.find();
-  await world.simulated.stop("vault-2");
+  await using fixture = await atStandby({ storage: "consul" });
+  await fixture.find();
+  await fixture.simulated.stop("vault-2");
 
-  for (let halfMinute = 0; halfMinute < 120; halfMinute++) expect(await world.find()).toContain("vault-2");
-  expect(await world.find()).toEqual(["entry", "vault-0"]);
+  for (let halfMinute = 0; halfMinute < 120; halfMinute++) expect(await fixture.find()).toContain("vault-2");
+  expect(await fixture.find()).toEqual(["entry", "vault-0"]);
 });
 
 it.each([

@@ -1,7 +1,7 @@
 import { expect, it, jest } from "@jest/globals";
 import { errorText } from "../../src/vault/response-failure.ts";
 import { abortedBy, carryOut } from "../runbooks/drills/carry-out.ts";
-import { startDrill } from "../runbooks/drills/drill-world.ts";
+import { startDrill } from "../runbooks/drills/drill-fixture.ts";
 import { startPostgresql } from "../support/postgresql.ts";
 import { describeOnBoth } from "../support/real.ts";
 import { every } from "../troubles/application.ts";
@@ -12,8 +12,8 @@ jest.setTimeout(180_000);
 describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "a malformed connection string", (product) => {
   it("leaves its password in no error, message or stored run", async () => {
     await using database = await startPostgresql();
-    await using world = await startDrill({ product, nodes: 1 }, { runbooks: ["first-look", "clients-failing"] });
-    const { cluster } = world;
+    await using fixture = await startDrill({ product, nodes: 1 }, { runbooks: ["first-look", "clients-failing"] });
+    const { cluster } = fixture;
     const node = await cluster.activeNode();
     const [host, libpq] = [`127.0.0.1:${database.port}`, `host=127.0.0.1 port=${database.port} user=vault`];
     const configure = async (plugin: string, url: string, verify = true) =>
@@ -53,13 +53,13 @@ describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "a malformed conne
       await cluster.call(node, "PUT", "sys/leases/revoke", { lease_id, sync: false });
     });
     const { ended } = await carryOut(
-      world,
+      fixture,
       { command: "runbook clients-failing prod mount=database", by: "alice" },
       { fix_unwatched: abortedBy("alice", "the cause is known") },
     );
 
-    const stored = await world.app.core.store.runs.read(ended.run.id);
-    const outputs = { errors: responses.map(errorText), stored, slack: world.slack.payloads(), log: world.log() };
+    const stored = await fixture.app.core.store.runs.read(ended.run.id);
+    const outputs = { errors: responses.map(errorText), stored, slack: fixture.slack.payloads(), log: fixture.log() };
     expect(JSON.stringify(responses)).toContain("Kiwi");
     expect(JSON.stringify(stored)).toContain("sslmode is invalid");
     expect(Object.entries(outputs).flatMap(([name, held]) => (/Kiwi/u.test(JSON.stringify(held)) ? name : []))).toEqual(

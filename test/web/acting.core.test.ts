@@ -2,52 +2,54 @@ import { get } from "node:http";
 import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from "@jest/globals";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { ACTIONS } from "../../src/slack/ids.ts";
-import { holds, seeRun } from "../acceptance/night-world.ts";
+import { holds, seeRun } from "../acceptance/night-fixture.ts";
 import { PEOPLE } from "../support/slack-people.ts";
-import { abortOpenRuns, assistantTokenOf, fieldOf, gateOf, pageAt, post } from "./sign-in-world.ts";
-import { startSignInWorld, startToGate, type SignInWorld } from "./sign-in-world.ts";
+import { abortOpenRuns, assistantTokenOf, fieldOf, gateOf, pageAt, post } from "./sign-in-fixture.ts";
+import { startSignInFixture, startToGate, type SignInFixture } from "./sign-in-fixture.ts";
 
 jest.setTimeout(120_000);
 
-let world: SignInWorld;
+let fixture: SignInFixture;
 beforeAll(async () => {
-  world = await startSignInWorld();
+  fixture = await startSignInFixture();
 });
-afterEach(async () => await abortOpenRuns(world));
-afterAll(async () => await world[Symbol.asyncDispose]());
+afterEach(async () => await abortOpenRuns(fixture));
+afterAll(async () => await fixture[Symbol.asyncDispose]());
 
-const votesOf = async (runId: string) => gateOf(await world.app.core.runs.get(runId))?.votes;
+const votesOf = async (runId: string) => gateOf(await fixture.app.core.runs.get(runId))?.votes;
 const MARKUP = `"'></textarea><img src=x onerror=alert(1)><script>alert(1)</script>`;
 
 describe("a person who is signed in", () => {
   // First, because Slack takes a message a second, and those of the other tests would queue before it.
   it("approves; the call is made, Slack shows it, and its button drafts the post-mortem", async () => {
-    const { runId, path, approval } = await startToGate(world);
-    const leader = world.cluster.leader();
+    const { runId, path, approval } = await startToGate(fixture);
+    const leader = fixture.cluster.leader();
 
-    await post(world, path, approval, world.as("bob"));
+    await post(fixture, path, approval, fixture.as("bob"));
 
-    await seeRun(world.app, runId, "has ended", ({ run }) => run.status === "finished");
-    expect(world.cluster.leader()).not.toBe(leader);
-    const end = await world.slack.waitForMessage((message) => holds(message, ACTIONS.postmortem, runId), 20_000);
-    await world.slack.as(PEOPLE.dave).click(end.ts, ACTIONS.postmortem);
-    await waitFor("the file", async () => world.slack.files().find(({ name }) => name === `${runId}-postmortem.md`));
-    const draft = await pageAt(world, `${path}/postmortem.md`, world.as("dave"));
+    await seeRun(fixture.app, runId, "has ended", ({ run }) => run.status === "finished");
+    expect(fixture.cluster.leader()).not.toBe(leader);
+    const end = await fixture.slack.waitForMessage((message) => holds(message, ACTIONS.postmortem, runId), 20_000);
+    await fixture.slack.as(PEOPLE.dave).click(end.ts, ACTIONS.postmortem);
+    await waitFor("the file", async () => fixture.slack.files().find(({ name }) => name === `${runId}-postmortem.md`));
+    const draft = await pageAt(fixture, `${path}/postmortem.md`, fixture.as("dave"));
     expect(draft).toMatch(/## Who decided what[^#]*alice[^#]*bob/u);
     expect(draft).toContain("**Time without a leader:** not known");
   });
 
   it("is led to the open run by a second start", async () => {
-    const first = await startToGate(world);
+    const first = await startToGate(fixture);
 
-    expect((await startToGate(world, world.as("erin"))).runId).toBe(first.runId);
+    expect((await startToGate(fixture, fixture.as("erin"))).runId).toBe(first.runId);
   });
 
   it("cannot start a runbook that has changed since they read it", async () => {
     const fields = { digest: "older", "input.cluster": "prod", how: "run" };
 
-    expect(await (await post(world, "/runbooks/hand-over", fields, world.as("alice"))).text()).toMatch(/has changed/u);
-    expect(await world.app.core.runs.list({ open: true, limit: 1 })).toEqual([]);
+    expect(await (await post(fixture, "/runbooks/hand-over", fields, fixture.as("alice"))).text()).toMatch(
+      /has changed/u,
+    );
+    expect(await fixture.app.core.runs.list({ open: true, limit: 1 })).toEqual([]);
   });
 
   it.each([
@@ -56,9 +58,9 @@ describe("a person who is signed in", () => {
     ["an approver who saw another plan", "bob", { planHash: "0".repeat(64) }, /plan/u],
     ["a form that names another person", "dave", { by: "bob" }, /dave may not approve/u],
   ])("is refused at a gate as %s", async (_who, person, changed, why) => {
-    const { runId, path, approval } = await startToGate(world);
+    const { runId, path, approval } = await startToGate(fixture);
 
-    const response = await post(world, path, { ...approval, ...changed }, world.as(person));
+    const response = await post(fixture, path, { ...approval, ...changed }, fixture.as(person));
 
     expect(response.status).toBeGreaterThanOrEqual(400);
     expect(await response.text()).toMatch(why);
@@ -66,49 +68,49 @@ describe("a person who is signed in", () => {
   });
 
   it("rejects with a reason, and the call is not made", async () => {
-    const { runId, path, approval } = await startToGate(world);
-    const leader = world.cluster.leader();
+    const { runId, path, approval } = await startToGate(fixture);
+    const leader = fixture.cluster.leader();
 
-    await post(world, path, { ...approval, type: "reject", reason: "not during the release" }, world.as("bob"));
+    await post(fixture, path, { ...approval, type: "reject", reason: "not during the release" }, fixture.as("bob"));
 
-    expect((await world.app.core.runs.get(runId))?.run.gates[0]?.outcome).toBe("rejected");
-    expect(await pageAt(world, path, world.as("dave"))).toContain("not during the release");
-    expect(world.cluster.leader()).toBe(leader);
+    expect((await fixture.app.core.runs.get(runId))?.run.gates[0]?.outcome).toBe("rejected");
+    expect(await pageAt(fixture, path, fixture.as("dave"))).toContain("not during the release");
+    expect(fixture.cluster.leader()).toBe(leader);
   });
 
   it("can ask again after a rejection, and take charge", async () => {
-    const { runId, path, approval } = await startToGate(world);
-    await post(world, path, { ...approval, type: "reject", reason: "not yet" }, world.as("bob"));
-    const step = fieldOf(await pageAt(world, path, world.as("erin")), "step");
+    const { runId, path, approval } = await startToGate(fixture);
+    await post(fixture, path, { ...approval, type: "reject", reason: "not yet" }, fixture.as("bob"));
+    const step = fieldOf(await pageAt(fixture, path, fixture.as("erin")), "step");
 
-    await post(world, path, { type: "assign" }, world.as("erin"));
-    await post(world, path, { type: "retry", step }, world.as("erin"));
+    await post(fixture, path, { type: "assign" }, fixture.as("erin"));
+    await post(fixture, path, { type: "retry", step }, fixture.as("erin"));
 
-    const again = await seeRun(world.app, runId, "asks again", (loaded) => gateOf(loaded) !== undefined);
+    const again = await seeRun(fixture.app, runId, "asks again", (loaded) => gateOf(loaded) !== undefined);
     expect([gateOf(again)?.id, again.run.assignee.name]).toEqual(["down.2", "erin"]);
   });
 
   it("finds a run by search terms", async () => {
-    const { runId } = await startToGate(world);
+    const { runId } = await startToGate(fixture);
 
-    expect(await pageAt(world, "/runs?q=ALICE+leadership", world.as("dave"))).toContain(runId);
-    expect(await pageAt(world, "/runs?q=alice+sealed", world.as("dave"))).not.toContain(runId);
+    expect(await pageAt(fixture, "/runs?q=ALICE+leadership", fixture.as("dave"))).toContain(runId);
+    expect(await pageAt(fixture, "/runs?q=alice+sealed", fixture.as("dave"))).not.toContain(runId);
   });
 });
 
 describe("a visitor who is not signed in", () => {
   it("sees that a run waits, but no person, note, call or address", async () => {
-    const { runId, path } = await startToGate(world);
-    await post(world, path, { type: "note", text: "the password is in the safe" }, world.as("alice"));
+    const { runId, path } = await startToGate(fixture);
+    await post(fixture, path, { type: "note", text: "the password is in the safe" }, fixture.as("alice"));
     const paths = ["/", "/runs", "/runs?q=alice", "/runbooks/hand-over", path, `${path}.json`];
     const exports = ["export.md", "export.json", "postmortem.md"].map((name) => `${path}/${name}`);
 
-    const pages = await Promise.all([...paths, ...exports].map(async (each) => await pageAt(world, each)));
+    const pages = await Promise.all([...paths, ...exports].map(async (each) => await pageAt(fixture, each)));
 
     expect(pages[0]).toContain(runId);
     expect(pages[2]).not.toContain(runId);
     const all = pages.toSpliced(2, 1).join("\n");
-    for (const hidden of ["alice", "in the safe", "planHash", ...world.cluster.nodes.map(({ address }) => address)])
+    for (const hidden of ["alice", "in the safe", "planHash", ...fixture.cluster.nodes.map(({ address }) => address)])
       expect({ hidden, shown: all.includes(hidden) }).toEqual({ hidden, shown: false });
   });
 });
@@ -121,23 +123,23 @@ describe("an approval does not count", () => {
     ["with a guessed secret", { "X-Sealwatch-Proxy-Secret": "guess", "X-Forwarded-For": "127.0.0.1" }],
     ["with a name that the proxy appended to", { "X-Person": "bob, dave" }],
   ])("%s", async (_how, headers) => {
-    const { runId, path, approval } = await startToGate(world);
+    const { runId, path, approval } = await startToGate(fixture);
 
-    expect((await post(world, path, approval, { ...world.as("bob"), ...headers })).status).toBe(403);
+    expect((await post(fixture, path, approval, { ...fixture.as("bob"), ...headers })).status).toBe(403);
     expect(await votesOf(runId)).toEqual([]);
   });
 
   it("through the API with the proxy's headers, or with an assistant's token", async () => {
-    const { runId, approval } = await startToGate(world);
+    const { runId, approval } = await startToGate(fixture);
     const send = async (headers: object) =>
-      await fetch(`${world.app.address}/api/runs/${runId}`, {
+      await fetch(`${fixture.app.address}/api/runs/${runId}`, {
         method: "POST",
         body: JSON.stringify(approval),
         headers: { "Content-Type": "application/json", ...headers },
       });
 
-    expect((await send(world.as("bob"))).status).toBe(401);
-    expect(await (await send({ Authorization: `Bearer ${await assistantTokenOf(world, "bob")}` })).json()).toEqual({
+    expect((await send(fixture.as("bob"))).status).toBe(401);
+    expect(await (await send({ Authorization: `Bearer ${await assistantTokenOf(fixture, "bob")}` })).json()).toEqual({
       error: expect.stringContaining("made for another use"),
     });
     expect(await votesOf(runId)).toEqual([]);
@@ -146,25 +148,25 @@ describe("an approval does not count", () => {
 
 describe("foreign text", () => {
   it("stays text in every field", async () => {
-    const { path, approval } = await startToGate(world);
-    const alice = world.as("alice");
-    await world.alert({ alertname: MARKUP, vault_node: MARKUP, severity: MARKUP, runbook: MARKUP });
-    const digest = fieldOf(await pageAt(world, "/runbooks/sealed-node", alice), "digest");
+    const { path, approval } = await startToGate(fixture);
+    const alice = fixture.as("alice");
+    await fixture.alert({ alertname: MARKUP, vault_node: MARKUP, severity: MARKUP, runbook: MARKUP });
+    const digest = fieldOf(await pageAt(fixture, "/runbooks/sealed-node", alice), "digest");
     const query = encodeURIComponent(MARKUP);
     const forms = [
-      await post(world, path, { type: "note", text: MARKUP }, alice),
-      await post(world, path, { ...approval, phrase: MARKUP, planHash: MARKUP, gateId: MARKUP }, alice),
-      await post(world, path, { ...approval, type: "reject", gateId: MARKUP, reason: MARKUP }, alice),
-      await post(world, path, { type: "answer", step: MARKUP, value: MARKUP }, alice),
-      await post(world, "/runbooks/sealed-node", { digest, "input.cluster": MARKUP, "input.node": MARKUP }, alice),
-      await post(world, path, { type: "abort", reason: MARKUP }, alice),
+      await post(fixture, path, { type: "note", text: MARKUP }, alice),
+      await post(fixture, path, { ...approval, phrase: MARKUP, planHash: MARKUP, gateId: MARKUP }, alice),
+      await post(fixture, path, { ...approval, type: "reject", gateId: MARKUP, reason: MARKUP }, alice),
+      await post(fixture, path, { type: "answer", step: MARKUP, value: MARKUP }, alice),
+      await post(fixture, "/runbooks/sealed-node", { digest, "input.cluster": MARKUP, "input.node": MARKUP }, alice),
+      await post(fixture, path, { type: "abort", reason: MARKUP }, alice),
     ];
     const paths = ["/", path, `/runs?q=${query}`, `/runs/${encodeURIComponent(MARKUP)}`, `/runbooks/${query}`];
 
     const pages = await Promise.all([
       ...forms.map(async (response) => await response.text()),
-      ...[...paths, `/runbooks/sealed-node?node=${query}`].map(async (each) => await pageAt(world, each, alice)),
-      pageAt(world, "/sign-in", world.as(MARKUP)),
+      ...[...paths, `/runbooks/sealed-node?node=${query}`].map(async (each) => await pageAt(fixture, each, alice)),
+      pageAt(fixture, "/sign-in", fixture.as(MARKUP)),
     ]);
 
     expect(pages.filter((page) => page.includes("&lt;img src=x")).length).toBeGreaterThanOrEqual(6);
@@ -172,13 +174,13 @@ describe("foreign text", () => {
   });
 
   it("is neither stored nor shown again if it is a token", async () => {
-    const { runId, path } = await startToGate(world);
+    const { runId, path } = await startToGate(fixture);
     const token = `hvs.${"Canary0".repeat(13)}`;
 
-    const response = await post(world, path, { type: "note", text: `use ${token}` }, world.as("alice"));
+    const response = await post(fixture, path, { type: "note", text: `use ${token}` }, fixture.as("alice"));
 
-    const stored = JSON.stringify(await world.app.core.store.runs.read(runId));
-    expect([await response.text(), stored, world.log()].map((text) => text.includes(token))).toEqual([
+    const stored = JSON.stringify(await fixture.app.core.store.runs.read(runId));
+    expect([await response.text(), stored, fixture.log()].map((text) => text.includes(token))).toEqual([
       false,
       false,
       false,
@@ -188,9 +190,9 @@ describe("foreign text", () => {
   it.each(["/runs/../../etc/passwd", "/runs/..%2F..%2Fsealwatch.yaml/export.md", "/runbooks/..%2Fsealwatch"])(
     "finds no file at %s",
     async (path) => {
-      const { port } = new URL(world.app.address);
+      const { port } = new URL(fixture.app.address);
       const status = await new Promise((resolve) => {
-        get({ host: "127.0.0.1", port, path, headers: world.as("alice") }, (response) =>
+        get({ host: "127.0.0.1", port, path, headers: fixture.as("alice") }, (response) =>
           resolve(response.resume().statusCode),
         );
       });
@@ -202,12 +204,12 @@ describe("foreign text", () => {
 
 describe("10,000 listeners", () => {
   it("are told to come back later, while a responder and Prometheus are served", async () => {
-    const { path } = await startToGate(world);
+    const { path } = await startToGate(fixture);
     const refusals: string[] = [];
     const listen = async () => {
       for (let count = 0; count < 100; count += 1)
         await new Promise((resolve) => {
-          get(`${world.app.address}${path}.json?version`, (response) => {
+          get(`${fixture.app.address}${path}.json?version`, (response) => {
             if (response.statusCode !== 200) refusals.push(`${response.statusCode} ${response.headers["retry-after"]}`);
             response.resume().on("end", resolve);
           });
@@ -217,13 +219,13 @@ describe("10,000 listeners", () => {
     const flood = Promise.all(Array.from({ length: 100 }, listen));
     await waitFor("a refusal", async () => refusals[0], { timeoutMs: 60_000 });
 
-    expect(await pageAt(world, path, world.as("bob"))).toContain("Approval needed");
-    expect(await pageAt(world, "/metrics")).toContain("sealwatch_node_sealed");
+    expect(await pageAt(fixture, path, fixture.as("bob"))).toContain("Approval needed");
+    expect(await pageAt(fixture, "/metrics")).toContain("sealwatch_node_sealed");
     await flood;
     expect(new Set(refusals)).toEqual(new Set(["429 10"]));
   });
 });
 
 it("leaves no secret in the log", () => {
-  expect(world.secrets.filter((secret) => world.log().includes(secret)).length).toBe(0);
+  expect(fixture.secrets.filter((secret) => fixture.log().includes(secret)).length).toBe(0);
 });

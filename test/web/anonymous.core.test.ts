@@ -3,7 +3,7 @@ import { describe, expect, it } from "@jest/globals";
 import { parse, stringify } from "yaml";
 import { startServe } from "../app/start-serve.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
-import { BEHIND_PROXY, LISTED, post, startSignInWorld } from "./sign-in-world.ts";
+import { BEHIND_PROXY, LISTED, post, startSignInFixture } from "./sign-in-fixture.ts";
 
 /** Every endpoint's response to a visitor with made-up credentials. */
 async function allResponses(app: { readonly address: string }): Promise<string> {
@@ -26,17 +26,19 @@ async function allResponses(app: { readonly address: string }): Promise<string> 
 
 describe("a visitor without a role", () => {
   it("learns that a reload failed, but no name or path", async () => {
-    await using world = await startSignInWorld();
-    const config = parse(await readFile(world.configFile, "utf8"));
+    await using fixture = await startSignInFixture();
+    const config = parse(await readFile(fixture.configFile, "utf8"));
     config.access.groups = [{ name: "security", people: ["nobody"] }];
-    await writeFile(world.configFile, stringify(config));
-    for (const headers of [{}, world.as("stranger")]) {
-      const response = await post(world, "/-/reload", {}, headers);
+    await writeFile(fixture.configFile, stringify(config));
+    for (const headers of [{}, fixture.as("stranger")]) {
+      const response = await post(fixture, "/-/reload", {}, headers);
       expect(response.status).toBe(500);
       expect(await response.text()).not.toMatch(/alice|nobody|sealwatch\.yaml/u);
     }
-    expect(await allResponses(world.app)).not.toMatch(/alice|nobody|sealwatch\.yaml/u);
-    expect(await (await post(world, "/-/reload", {}, world.as("alice"))).text()).toMatch(/sealwatch\.yaml.*nobody/u);
+    expect(await allResponses(fixture.app)).not.toMatch(/alice|nobody|sealwatch\.yaml/u);
+    expect(await (await post(fixture, "/-/reload", {}, fixture.as("alice"))).text()).toMatch(
+      /sealwatch\.yaml.*nobody/u,
+    );
   });
 
   it("learns that the store failed, but not where it is", async () => {
@@ -64,13 +66,13 @@ describe("a visitor without a role", () => {
     await using directory = await temporaryDirectory();
     const secret = { file: `${directory.path}/secret` };
     await writeFile(secret.file, "x".repeat(40));
-    await using world = await startSignInWorld({
+    await using fixture = await startSignInFixture({
       signIn: { sessionKey: secret, proxy: { ...BEHIND_PROXY.proxy, secret } },
     });
     await writeFile(secret.file, "");
-    const responses = await allResponses(world.app);
+    const responses = await allResponses(fixture.app);
     expect(responses).toContain("a secret cannot be read");
     expect(responses).not.toContain(secret.file);
-    expect(world.log()).toContain(secret.file);
+    expect(fixture.log()).toContain(secret.file);
   });
 });

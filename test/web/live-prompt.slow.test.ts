@@ -4,7 +4,7 @@ import { stringify } from "yaml";
 import { actor } from "../runs/engine/run-specification.ts";
 import { describeWith } from "../support/real.ts";
 import { flawsOf, openPage, PHONE, startChromium } from "./browser.ts";
-import { HAND_OVER, post, startSignInWorld } from "./sign-in-world.ts";
+import { HAND_OVER, post, startSignInFixture } from "./sign-in-fixture.ts";
 
 const node = "${steps.which.answer}";
 const steps = [
@@ -14,16 +14,16 @@ const steps = [
 
 describeWith(["chromium"], "a page that updates itself", () => {
   it("keeps a typed cluster name across a note, but not for another node", async () => {
-    await using world = await startSignInWorld();
+    await using fixture = await startSignInFixture();
     await using browser = await startChromium();
-    await writeFile(`${world.directory}/runbooks/hand-over.yaml`, stringify({ ...HAND_OVER, steps }));
-    await post(world, "/-/reload", {}, world.as("bob"));
-    const { runs } = world.app.core;
+    await writeFile(`${fixture.directory}/runbooks/hand-over.yaml`, stringify({ ...HAND_OVER, steps }));
+    await post(fixture, "/-/reload", {}, fixture.as("bob"));
+    const { runs } = fixture.app.core;
     const erin = { runId: "run-1", by: actor("erin") };
     await runs.start({ ...erin, runbook: "hand-over", inputs: { cluster: "prod" }, origin: { surface: "web" } });
     await runs.request({ ...erin, type: "answer", step: "which", value: "vault-1" });
-    const { page } = await openPage(browser, world.app.address, { ...PHONE, extraHTTPHeaders: world.as("bob") });
-    await page.goto(`${world.app.address}/runs/run-1`);
+    const { page } = await openPage(browser, fixture.app.address, { ...PHONE, extraHTTPHeaders: fixture.as("bob") });
+    await page.goto(`${fixture.app.address}/runs/run-1`);
     const name = page.getByLabel("Type the cluster's name");
     await name.fill("prod");
     expect(await flawsOf(page)).toEqual([]);

@@ -1,12 +1,12 @@
 import { afterAll, beforeAll, describe, expect, it, jest } from "@jest/globals";
 import { AUDIENCE, makeKey, startIssuer, type Issuer, type TokenParts } from "../people/identity/issuer.ts";
-import { LISTED, pageAt, post, startSignInWorld, type SignInWorld } from "./sign-in-world.ts";
+import { LISTED, pageAt, post, startSignInFixture, type SignInFixture } from "./sign-in-fixture.ts";
 
 /* What a real provider would never send. `acceptance/without-slack` signs in at a real one. */
 jest.setTimeout(60_000);
 
 let issuer: Issuer;
-let world: SignInWorld;
+let fixture: SignInFixture;
 beforeAll(async () => {
   issuer = await startIssuer();
   const endpoints = {
@@ -14,13 +14,13 @@ beforeAll(async () => {
     token_endpoint: `${issuer.address}/token`,
   };
   Object.assign(issuer.published.discovery, endpoints, { id_token_signing_alg_values_supported: ["ES256"] });
-  world = await startSignInWorld({
+  fixture = await startSignInFixture({
     access: { people: LISTED, oidc: { issuer: issuer.address, audience: AUDIENCE } },
     signIn: { sessionKey: { env: "SESSION_KEY" }, oidc: {} },
   });
 });
 afterAll(async () => {
-  await world[Symbol.asyncDispose]();
+  await fixture[Symbol.asyncDispose]();
   await issuer[Symbol.asyncDispose]();
 });
 
@@ -38,7 +38,7 @@ async function idToken({ claims, ...parts }: TokenParts = {}): Promise<string> {
 type Attempt = TokenParts & { readonly next?: string; readonly state?: string; readonly cookie?: string };
 
 async function signIn({ next = "/runs", state, cookie, claims, ...parts }: Attempt = {}): Promise<Response> {
-  const { address } = world.app;
+  const { address } = fixture.app;
   const begun = await fetch(`${address}/sign-in/begin?next=${encodeURIComponent(next)}`, { redirect: "manual" });
   const params = new URL(begun.headers.get("Location") ?? "").searchParams;
   const token = await idToken({ ...parts, claims: { nonce: params.get("nonce"), ...claims } });
@@ -53,17 +53,17 @@ describe("signing in at a provider", () => {
     const response = await signIn({ next: "/runbooks/sealed-node?node=vault-1" });
     const headers = { Cookie: cookiesOf(response) };
 
-    expect(response.headers.get("Location")).toBe(`${world.app.address}/runbooks/sealed-node?node=vault-1`);
+    expect(response.headers.get("Location")).toBe(`${fixture.app.address}/runbooks/sealed-node?node=vault-1`);
     expect(response.headers.getSetCookie().at(-1)).toMatch(/HttpOnly; SameSite=Lax/u);
-    expect(await pageAt(world, "/sign-in", headers)).toContain("You are bob");
-    await post(world, "/sign-in/end", {}, headers);
-    expect(await pageAt(world, "/runs", headers)).toContain("it was signed out");
+    expect(await pageAt(fixture, "/sign-in", headers)).toContain("You are bob");
+    await post(fixture, "/sign-in/end", {}, headers);
+    expect(await pageAt(fixture, "/runs", headers)).toContain("it was signed out");
   });
 
   it.each(["https://evil.example", "//evil.example", "@evil.example", "/\\evil.example"])(
     "does not lead to %s",
     async (next) => {
-      expect((await signIn({ next })).headers.get("Location")).toBe(`${world.app.address}/`);
+      expect((await signIn({ next })).headers.get("Location")).toBe(`${fixture.app.address}/`);
     },
   );
 
@@ -83,13 +83,13 @@ describe("signing in at a provider", () => {
   });
 
   it("comes first when a terminal's link is opened", async () => {
-    const response = await fetch(`${world.app.address}/sign-in/terminal/abc`, { redirect: "manual" });
+    const response = await fetch(`${fixture.app.address}/sign-in/terminal/abc`, { redirect: "manual" });
 
     expect(response.headers.get("Location")).toMatch(/\/sign-in\/begin\?next=%2Fsign-in%2Fterminal%2Fabc$/u);
   });
 
   it("makes a proxy's header count for nothing", async () => {
-    expect(await pageAt(world, "/", world.as("bob"))).toContain("you are not signed in");
+    expect(await pageAt(fixture, "/", fixture.as("bob"))).toContain("you are not signed in");
   });
 });
 
@@ -102,6 +102,6 @@ describe("the API", () => {
   ])("responds to %s with its status", async (_what, claims, status) => {
     const headers = { Authorization: `Bearer ${await idToken({ claims })}` };
 
-    expect((await fetch(`${world.app.address}/api/runs`, { headers })).status).toBe(status);
+    expect((await fetch(`${fixture.app.address}/api/runs`, { headers })).status).toBe(status);
   });
 });

@@ -7,38 +7,38 @@ import { parseDocument } from "yaml";
 import { waitFor } from "../../src/demo/wait-for.ts";
 import { formatIsoTime } from "../../src/lib/iso-time.ts";
 import { call } from "../cli/captured-io.ts";
-import { abortOpenRuns, pageAt, post, startSignInWorld, startToGate, type SignInWorld } from "./sign-in-world.ts";
+import { abortOpenRuns, pageAt, post, startSignInFixture, startToGate, type SignInFixture } from "./sign-in-fixture.ts";
 
-let world: SignInWorld;
+let fixture: SignInFixture;
 const newToken = (): string => randomBytes(24).toString("hex");
 
 beforeAll(async () => {
   const people = [{ name: "alice", role: "approver", token: { env: "NOT_SET" } }];
-  world = await startSignInWorld({ access: { people }, signIn: { sessionKey: { env: "SESSION_KEY" } } });
+  fixture = await startSignInFixture({ access: { people }, signIn: { sessionKey: { env: "SESSION_KEY" } } });
 });
-afterEach(async () => await abortOpenRuns(world));
-afterAll(async () => await world[Symbol.asyncDispose]());
+afterEach(async () => await abortOpenRuns(fixture));
+afterAll(async () => await fixture[Symbol.asyncDispose]());
 
 type Entry = { name: string; token: string; file?: string; slack?: string; tokenExpires?: string };
 
 /** Lists these approvers, and returns whether the reload accepted them. */
 async function configure(...entries: readonly Entry[]): Promise<boolean> {
   const people = entries.map(async ({ token, name, file = name, ...rest }) => {
-    await writeFile(join(world.directory, file), `${token}\n`);
+    await writeFile(join(fixture.directory, file), `${token}\n`);
     return { ...rest, name, role: "approver", token: { file } };
   });
-  const config = parseDocument(await readFile(world.configFile, "utf8"));
+  const config = parseDocument(await readFile(fixture.configFile, "utf8"));
   config.setIn(["access", "people"], await Promise.all(people));
-  await writeFile(world.configFile, String(config));
-  return await world.app.reload();
+  await writeFile(fixture.configFile, String(config));
+  return await fixture.app.reload();
 }
 
 async function signIn(token: string): Promise<{ Cookie: string }> {
-  const response = await post(world, "/sign-in/begin", { token }, {});
+  const response = await post(fixture, "/sign-in/begin", { token }, {});
   return { Cookie: response.headers.getSetCookie()[0]?.split(";")[0] ?? "" };
 }
 
-const storedRun = async (id: string): Promise<string> => JSON.stringify(await world.app.core.store.runs.read(id));
+const storedRun = async (id: string): Promise<string> => JSON.stringify(await fixture.app.core.store.runs.read(id));
 
 describe("a pasted personal token without a prefix", () => {
   it.each([
@@ -50,27 +50,33 @@ describe("a pasted personal token without a prefix", () => {
     const token = canary + suffix;
     await configure({ name: "alice", token: own }, { name: "bob", token });
     const browser = await signIn(own);
-    const { runId, path } = await startToGate(world, browser as never);
-    const abort = ["abort", runId, `--reason=use${token}`, `--id-token-file=${join(world.directory, "alice")}`];
+    const { runId, path } = await startToGate(fixture, browser as never);
+    const abort = ["abort", runId, `--reason=use${token}`, `--id-token-file=${join(fixture.directory, "alice")}`];
 
     const refusals = [
-      await (await post(world, path, { type: "note", text: `use ${token}.` }, browser)).text(),
-      (await call([...abort, `--server=${world.app.address}`])).err,
-      (await call([...abort, `--config=${world.configFile}`], world.env)).err,
+      await (await post(fixture, path, { type: "note", text: `use ${token}.` }, browser)).text(),
+      (await call([...abort, `--server=${fixture.app.address}`])).err,
+      (await call([...abort, `--config=${fixture.configFile}`], fixture.env)).err,
     ];
 
     expect(refusals.map((text) => text.includes("sealwatch token"))).toEqual([true, true, true]);
-    const search = await pageAt(world, `/runs?q=${encodeURIComponent(token)}`, browser);
-    const outputs = [...refusals, search, await storedRun(runId), world.log(), JSON.stringify(world.slack.payloads())];
+    const search = await pageAt(fixture, `/runs?q=${encodeURIComponent(token)}`, browser);
+    const outputs = [
+      ...refusals,
+      search,
+      await storedRun(runId),
+      fixture.log(),
+      JSON.stringify(fixture.slack.payloads()),
+    ];
     expect(outputs.findIndex((text) => text.includes(canary))).toBe(-1);
   });
 
   it.each(["message", "command"])("is noticed in a Slack %s as soon as its file has it", async (way) => {
     await configure({ name: "alice", slack: "U0ALICE", token: newToken() });
     const token = newToken();
-    await writeFile(join(world.directory, "alice"), token);
-    const [alice, sent] = [world.slack.as("U0ALICE"), world.slack.payloads().length];
-    const replies = (): string => JSON.stringify(world.slack.payloads().slice(sent));
+    await writeFile(join(fixture.directory, "alice"), token);
+    const [alice, sent] = [fixture.slack.as("U0ALICE"), fixture.slack.payloads().length];
+    const replies = (): string => JSON.stringify(fixture.slack.payloads().slice(sent));
 
     await (way === "message" ? alice.say(`mine is ${token}`) : alice.slash("/vault", `runbook ${token}`));
 
@@ -87,14 +93,14 @@ describe("a renamed starter", () => {
   ])("cannot approve with %s, and another person can", async (_how, change) => {
     const [token, bob] = [newToken(), { name: "bob", token: newToken() }];
     await configure({ name: "carol", token }, bob);
-    const { runId, path, approval } = await startToGate(world, (await signIn(token)) as never);
+    const { runId, path, approval } = await startToGate(fixture, (await signIn(token)) as never);
     const caroline = { name: "caroline", token, ...change };
     await configure(caroline, bob);
 
-    const own = await post(world, path, approval, await signIn(caroline.token));
+    const own = await post(fixture, path, approval, await signIn(caroline.token));
 
     expect(await own.text()).toContain("who started this run");
-    expect((await post(world, path, approval, await signIn(bob.token))).status).toBe(303);
+    expect((await post(fixture, path, approval, await signIn(bob.token))).status).toBe(303);
     for (const trace of [token, createHash("sha256").update(token).digest("hex")])
       expect(await storedRun(runId)).not.toContain(trace.slice(0, 12));
   });
@@ -105,16 +111,16 @@ describe("tokenExpires", () => {
     const alice = { name: "alice", token: newToken() };
     await configure(alice);
     const browser = await signIn(alice.token);
-    const { runId, path } = await startToGate(world, browser as never);
+    const { runId, path } = await startToGate(fixture, browser as never);
     await configure({ ...alice, tokenExpires: "2020-01-01" });
 
-    const api = await fetch(`${world.app.address}/api/me`, { headers: { Authorization: `Bearer ${alice.token}` } });
-    await post(world, path, { type: "note", text: "too late" }, browser);
+    const api = await fetch(`${fixture.app.address}/api/me`, { headers: { Authorization: `Bearer ${alice.token}` } });
+    await post(fixture, path, { type: "note", text: "too late" }, browser);
 
     expect([api.status, await api.text()]).toEqual([401, expect.stringContaining("expired at 2020-01-01")]);
     expect(await signIn(alice.token)).toEqual({ Cookie: "" });
     expect(await storedRun(runId)).not.toContain("too late");
-    expect(await pageAt(world, "/sign-in", browser)).toContain("expired at 2020-01-01");
+    expect(await pageAt(fixture, "/sign-in", browser)).toContain("expired at 2020-01-01");
   });
 
   it("limits a new session, so that the next token's date does not revive it", async () => {

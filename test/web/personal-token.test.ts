@@ -2,10 +2,10 @@ import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "@jest/globals";
 import { newPersonalToken } from "../../src/people/identity/personal-tokens.ts";
-import { seeRun } from "../acceptance/night-world.ts";
+import { seeRun } from "../acceptance/night-fixture.ts";
 import { call } from "../cli/captured-io.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
-import { abortOpenRuns, pageAt, post, startSignInWorld, startToGate, type SignInWorld } from "./sign-in-world.ts";
+import { abortOpenRuns, pageAt, post, startSignInFixture, startToGate, type SignInFixture } from "./sign-in-fixture.ts";
 
 const NAMES = ["alice", "bob", "carol", "dave", "erin", "frank"] as const;
 
@@ -20,43 +20,45 @@ describe("personal tokens", () => {
     erin: shared,
     frank: "guessable",
   };
-  let world: SignInWorld;
+  let fixture: SignInFixture;
   let folder = "";
 
   beforeAll(async () => {
     folder = stack.use(await temporaryDirectory()).path;
     for (const name of NAMES) await writeFile(join(folder, name), `${tokens[name]}\r\n`);
     const people = NAMES.map((name) => ({ name, role: "approver", token: { file: join(folder, name) } }));
-    world = stack.use(await startSignInWorld({ access: { people }, signIn: { sessionKey: { env: "SESSION_KEY" } } }));
+    fixture = stack.use(
+      await startSignInFixture({ access: { people }, signIn: { sessionKey: { env: "SESSION_KEY" } } }),
+    );
   });
-  afterEach(async () => await abortOpenRuns(world));
+  afterEach(async () => await abortOpenRuns(fixture));
   afterAll(async () => await stack.disposeAsync());
 
   const me = async (token: string) =>
-    await fetch(`${world.app.address}/api/me`, { headers: { Authorization: `Bearer ${token}` } });
+    await fetch(`${fixture.app.address}/api/me`, { headers: { Authorization: `Bearer ${token}` } });
   const signIn = async (token: string, headers = {}, next = "/runs") =>
-    await post(world, `/sign-in/begin?next=${encodeURIComponent(next)}`, { token }, headers);
+    await post(fixture, `/sign-in/begin?next=${encodeURIComponent(next)}`, { token }, headers);
   const browserOf = async (token: string) => ({
     Cookie: (await signIn(token)).headers.getSetCookie()[0]?.split(";")[0] ?? "",
   });
 
   it("let a second person approve from a terminal, and never the starter", async () => {
-    const leader = world.cluster.leader();
-    const { runId, approval } = await startToGate(world, (await browserOf(` ${tokens.alice}\n`)) as never);
+    const leader = fixture.cluster.leader();
+    const { runId, approval } = await startToGate(fixture, (await browserOf(` ${tokens.alice}\n`)) as never);
     const approve = async (name: string) =>
       await call([
         "approve",
         runId,
         `--plan=${approval.planHash.slice(0, 12)}`,
-        `--server=${world.app.address}`,
+        `--server=${fixture.app.address}`,
         `--id-token-file=${join(folder, name)}`,
       ]);
 
     expect(await approve("alice")).toMatchObject({ code: 2, err: expect.stringContaining("alice started this run") });
     expect(await approve("bob")).toMatchObject({ code: 0 });
 
-    await seeRun(world.app, runId, "has called", () => world.cluster.leader() !== leader);
-    for (const token of Object.values(tokens)) expect(world.log()).not.toContain(token);
+    await seeRun(fixture.app, runId, "has called", () => fixture.cluster.leader() !== leader);
+    for (const token of Object.values(tokens)) expect(fixture.log()).not.toContain(token);
   });
 
   it.each([
@@ -85,16 +87,16 @@ describe("personal tokens", () => {
     const away = await signIn(tokens.bob, {}, "//other.example");
 
     expect([foreign.status, foreign.headers.getSetCookie()]).toEqual([403, []]);
-    expect(away.headers.get("Location")).toBe(`${world.app.address}/`);
+    expect(away.headers.get("Location")).toBe(`${fixture.app.address}/`);
   });
 
   it("are offered to a visitor, who can sign out again", async () => {
-    expect(await pageAt(world, "/sign-in")).toContain("Your personal token");
+    expect(await pageAt(fixture, "/sign-in")).toContain("Your personal token");
     const browser = await browserOf(tokens.bob);
-    expect(await pageAt(world, "/sign-in", browser)).toContain("You are bob");
+    expect(await pageAt(fixture, "/sign-in", browser)).toContain("You are bob");
 
-    await post(world, "/sign-in/end", {}, browser);
+    await post(fixture, "/sign-in/end", {}, browser);
 
-    expect(await pageAt(world, "/sign-in", browser)).toContain("Your personal token");
+    expect(await pageAt(fixture, "/sign-in", browser)).toContain("Your personal token");
   });
 });

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { createLogger } from "../../app/logger.ts";
 import { CLUSTER } from "../../demo/demo-cluster.ts";
-import { startDemoWorld, type DemoWorld } from "../../demo/demo-world.ts";
+import { startDemoEnvironment, type DemoEnvironment } from "../../demo/demo-environment.ts";
 import { playTour } from "../../demo/tour.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { within } from "../../slack/timing.ts";
@@ -24,7 +24,7 @@ export async function demo(
   io: Io,
   options: DemoOptions,
   signal: AbortSignal,
-  startWorld: typeof startDemoWorld = startDemoWorld,
+  startEnvironment: typeof startDemoEnvironment = startDemoEnvironment,
 ): Promise<number> {
   const port = Number(options.port);
   if (!Number.isInteger(port) || port < 0 || port > 65_535) {
@@ -37,18 +37,18 @@ export async function demo(
   }
   const begun = performance.now();
   io.err("starting a cluster, sealwatch, and stand-ins for Slack and Prometheus …");
-  const world = await startWorld({
+  const environment = await startEnvironment({
     vaultBin: options.vaultBin,
     upgradeBin: options.upgradeBin,
     port: options.tour ? 0 : port,
     logger: createLogger("error"),
   });
-  await using _ = { [Symbol.asyncDispose]: async () => await stop(io, world) };
-  printAddresses(io, world);
+  await using _ = { [Symbol.asyncDispose]: async () => await stop(io, environment) };
+  printAddresses(io, environment);
   if (options.tour && signal.aborted) return INTERRUPTED;
-  if (!options.tour) return await play(io, world, signal);
+  if (!options.tour) return await play(io, environment, signal);
   try {
-    await Promise.race([playTour(world, io), once(signal, "abort")]);
+    await Promise.race([playTour(environment, io), once(signal, "abort")]);
     if (signal.aborted) return INTERRUPTED;
     io.out(`(${formatDuration(performance.now() - begun)})`);
     return EXIT.fine;
@@ -59,12 +59,12 @@ export async function demo(
 }
 
 /** The demo keeps nothing, and the process's exit handlers remove what is left. So it does not wait for long. */
-async function stop(io: Io, world: DemoWorld): Promise<void> {
-  if (!(await within(STOP_MS, Promise.resolve(world[Symbol.asyncDispose]()))))
+async function stop(io: Io, environment: DemoEnvironment): Promise<void> {
+  if (!(await within(STOP_MS, Promise.resolve(environment[Symbol.asyncDispose]()))))
     io.err(`sealwatch demo: not everything has stopped after ${formatDuration(STOP_MS)}; it ends now`);
 }
 
-function printAddresses(io: Io, { app, slack, cluster }: DemoWorld): void {
+function printAddresses(io: Io, { app, slack, cluster }: DemoEnvironment): void {
   io.out(`metrics: ${app.address}/metrics`);
   io.out(`web: ${app.address}/`);
   io.out(`slack: ${slack.pageUrl}`);
@@ -79,8 +79,8 @@ const HELP = [
   "  quit           end the demo (or Ctrl-C)",
 ];
 
-async function play(io: Io, world: DemoWorld, signal: AbortSignal): Promise<number> {
-  io.out(`\nOpen this page, which has the chat, the faults and a tour: ${world.pageUrl}\n`);
+async function play(io: Io, environment: DemoEnvironment, signal: AbortSignal): Promise<number> {
+  io.out(`\nOpen this page, which has the chat, the faults and a tour: ${environment.pageUrl}\n`);
   for (const line of HELP) io.out(line);
   const shares = new Map<string, number>();
   while (!signal.aborted) {
@@ -88,7 +88,7 @@ async function play(io: Io, world: DemoWorld, signal: AbortSignal): Promise<numb
     if (line === undefined) break;
     const [command = "", node = ""] = line.trim().split(/\s+/u);
     if (command === "quit") return EXIT.fine;
-    if (command !== "") await act(io, world, { command, node, shares });
+    if (command !== "") await act(io, environment, { command, node, shares });
   }
   // The input has ended (it is not a terminal): keep running until Ctrl-C.
   if (!signal.aborted) await once(signal, "abort");
@@ -97,7 +97,7 @@ async function play(io: Io, world: DemoWorld, signal: AbortSignal): Promise<numb
 
 type Act = { readonly command: string; readonly node: string; readonly shares: Map<string, number> };
 
-async function act(io: Io, { cluster }: DemoWorld, { command, node, shares }: Act): Promise<void> {
+async function act(io: Io, { cluster }: DemoEnvironment, { command, node, shares }: Act): Promise<void> {
   const known = cluster.nodes.map(({ name }) => name);
   if (!["seal", "share", "destroy"].includes(command) || !known.includes(node)) {
     io.out(`the commands are seal, share and destroy, each with a node of ${CLUSTER}: ${known.join(", ")}; or quit`);

@@ -2,7 +2,7 @@ import { splitNamespace, tablesOf } from "../../sandbox/vault/namespaces.ts";
 import { takeRootTokenStep } from "../../sandbox/vault/root-token.ts";
 import { errors } from "../../sandbox/vault/route.ts";
 import { rotateKeyring } from "../../sandbox/vault/routes/keys.ts";
-import { createControls, type World } from "../../sandbox/vault/simulated-cluster.ts";
+import { createControls, type Simulation } from "../../sandbox/vault/simulated-cluster.ts";
 import { nodeOf, type ClusterState } from "../../sandbox/vault/state.ts";
 import { commit, electNode, forgetShares, recoverMembers, removeMember } from "../../sandbox/vault/transitions.ts";
 import { NODE_CHANGES, type CertificateKind, type Change, type KeySetting, type OwnTokenSetting } from "../change.ts";
@@ -32,39 +32,39 @@ export type ExtraFaults = {
   ownToken?: OwnTokenSetting;
 };
 
-export async function applyChange(world: World, change: Change, extra: ExtraFaults): Promise<void> {
+export async function applyChange(simulation: Simulation, change: Change, extra: ExtraFaults): Promise<void> {
   for (const what of NODE_CHANGES)
-    for (const name of change[what] ?? []) await changeNode(world, { what, name, extra });
-  if (change.recover !== undefined) recoverMembers(world.state, change.recover, world.clock.now());
-  for (const [name, version] of Object.entries(change.upgrade ?? {})) await upgradeNode(world, name, version);
+    for (const name of change[what] ?? []) await changeNode(simulation, { what, name, extra });
+  if (change.recover !== undefined) recoverMembers(simulation.state, change.recover, simulation.clock.now());
+  for (const [name, version] of Object.entries(change.upgrade ?? {})) await upgradeNode(simulation, name, version);
   for (const [name, kind] of Object.entries(change.certificate ?? {}))
-    extra.certificates.set(nodeOf(world.state, name).name, kind);
+    extra.certificates.set(nodeOf(simulation.state, name).name, kind);
   for (const [name, type] of Object.entries(change.reseal ?? {})) await extra.seals.reseal(name, type);
-  changeCredentials(world, change);
-  changeServices(world, change, extra);
-  changeTokens(world, change, extra);
-  if (change.fail !== undefined) world.faults.failNext(change.fail.path, change.fail.with);
+  changeCredentials(simulation, change);
+  changeServices(simulation, change, extra);
+  changeTokens(simulation, change, extra);
+  if (change.fail !== undefined) simulation.faults.failNext(change.fail.path, change.fail.with);
 }
 
-function changeTokens(world: World, change: Change, extra: ExtraFaults): void {
-  const { access } = world;
-  if (change.rootToken !== undefined) takeRootTokenStep(world.state, access, change.rootToken);
-  if (change.ownToken !== undefined) changeOwnToken(world, change.ownToken, extra);
+function changeTokens(simulation: Simulation, change: Change, extra: ExtraFaults): void {
+  const { access } = simulation;
+  if (change.rootToken !== undefined) takeRootTokenStep(simulation.state, access, change.rootToken);
+  if (change.ownToken !== undefined) changeOwnToken(simulation, change.ownToken, extra);
   if (change.deny !== undefined) access.grant(TOKENS[change.deny], []);
 }
 
-function changeCredentials(world: World, change: Change): void {
-  if (change.ceremony !== undefined) holdCeremony(world, change.ceremony);
-  if (change.database !== undefined) world.state.system.database = change.database;
-  if (change.backend !== undefined) world.state.system.backend = change.backend;
-  if (change.pki !== undefined) world.state.system.pki = change.pki;
-  if (change.keyring !== undefined) rotateKeyring(world.state, world.clock.now());
+function changeCredentials(simulation: Simulation, change: Change): void {
+  if (change.ceremony !== undefined) holdCeremony(simulation, change.ceremony);
+  if (change.database !== undefined) simulation.state.system.database = change.database;
+  if (change.backend !== undefined) simulation.state.system.backend = change.backend;
+  if (change.pki !== undefined) simulation.state.system.pki = change.pki;
+  if (change.keyring !== undefined) rotateKeyring(simulation.state, simulation.clock.now());
 }
 
-function changeServices(world: World, change: Change, extra: ExtraFaults): void {
-  const { state } = world;
-  if (change.storage !== undefined) createControls(world).setStorage(change.storage === "up");
-  if (change.kms !== undefined) createControls(world).setKms(change.kms === "up");
+function changeServices(simulation: Simulation, change: Change, extra: ExtraFaults): void {
+  const { state } = simulation;
+  if (change.storage !== undefined) createControls(simulation).setStorage(change.storage === "up");
+  if (change.kms !== undefined) createControls(simulation).setKms(change.kms === "up");
   if (change.drillLacks !== undefined) extra.drillLacks = change.drillLacks;
   if (change.kmsKey !== undefined) extra.kmsKey = { ...extra.kmsKey, ...change.kmsKey };
   for (const method of [change.mount, change.unmount].filter((each) => each !== undefined)) {
@@ -76,28 +76,28 @@ function changeServices(world: World, change: Change, extra: ExtraFaults): void 
     ];
   }
   if (change.audit !== undefined) extra.audit.set(change.audit);
-  if (change.auditMode !== undefined) world.state.system.auditMode = change.auditMode;
+  if (change.auditMode !== undefined) simulation.state.system.auditMode = change.auditMode;
   if (change.leases !== undefined) state.leases = { ...state.leases, ...leasesOf(change.leases) };
   if (change.irrevocable !== undefined)
     state.leases = { ...state.leases, irrevocable: { database_1a2b3c4d: change.irrevocable } };
   if (change.replication !== undefined) state.replication = change.replication;
-  if (change.slow !== undefined) createControls(world).setSlowness(change.slow);
+  if (change.slow !== undefined) createControls(simulation).setSlowness(change.slow);
 }
 
-function changeOwnToken({ access }: World, change: OwnTokenSetting, extra: ExtraFaults): void {
+function changeOwnToken({ access }: Simulation, change: OwnTokenSetting, extra: ExtraFaults): void {
   extra.ownToken = { ...extra.ownToken, ...change };
   if (extra.ownToken.oldRevoked === true) access.withdraw(FIRST_OWN_TOKEN);
   else access.grant(FIRST_OWN_TOKEN, []);
 }
 
-async function upgradeNode(world: World, name: string, version: string): Promise<void> {
-  const controls = createControls(world);
+async function upgradeNode(simulation: Simulation, name: string, version: string): Promise<void> {
+  const controls = createControls(simulation);
   await controls.stop(name);
   controls.setVersion(name, version);
   await controls.start(name);
 }
 
-function holdCeremony({ state: { system, settings } }: World, what: NonNullable<Change["ceremony"]>): void {
+function holdCeremony({ state: { system, settings } }: Simulation, what: NonNullable<Change["ceremony"]>): void {
   const { shares, threshold } = settings;
   const ceremony = { nonce: "of a rehearsal", shares, threshold };
   system.rootGeneration = what === "root token" ? ceremony : undefined;
@@ -111,9 +111,9 @@ type NodeChange = {
 };
 
 // oxlint-disable-next-line complexity -- one case a change
-async function changeNode(world: World, { what, name, extra }: NodeChange): Promise<void> {
-  const controls = createControls(world);
-  const { state, clock } = world;
+async function changeNode(simulation: Simulation, { what, name, extra }: NodeChange): Promise<void> {
+  const controls = createControls(simulation);
+  const { state, clock } = simulation;
   const node = nodeOf(state, name);
   switch (what) {
     case "share":

@@ -3,7 +3,7 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { FailureError } from "../../lib/failure.ts";
 import { simulateKubernetes, switched, type SimulatedKubernetes } from "../../sandbox/kubernetes/simulated-workload.ts";
 import { reconcile, usualConditions, type Conditions, type Servers } from "../../sandbox/kubernetes/state.ts";
-import { createControls, type World } from "../../sandbox/vault/simulated-cluster.ts";
+import { createControls, type Simulation } from "../../sandbox/vault/simulated-cluster.ts";
 import { nodeOf } from "../../sandbox/vault/state.ts";
 import type { KubernetesChange, KubernetesSetting } from "../kubernetes-setting.ts";
 
@@ -15,16 +15,16 @@ export type TestKubernetes = SimulatedKubernetes & { readonly change: (change: K
 /** The setting's conditions are not applied yet. */
 export function createTestKubernetes(
   { readOnly = false, selfHealing = [] }: KubernetesSetting,
-  world: World,
+  simulation: Simulation,
 ): TestKubernetes {
-  const { nodes, settings } = world.state;
+  const { nodes, settings } = simulation.state;
   const pods = new Map(nodes.map(({ name }, ordinal) => [name, `${NAME}-${ordinal}`]));
   const repository = settings.product === "vault" ? "hashicorp/vault" : "openbao/openbao";
   const healers = selfHealing.map((kind) => ({ kind, namespace: NAME, name: NAME }));
   const simulated = simulateKubernetes(
     { namespace: NAME, statefulSet: NAME, dataVolume: "data", readOnly, selfHealing: healers, pods },
     {
-      servers: serversOf(world, repository),
+      servers: serversOf(simulation, repository),
       conditions: usualConditions(nodes.length, `${repository}:${nodes[0]?.version}`),
     },
   );
@@ -33,7 +33,11 @@ export function createTestKubernetes(
   const change = async (given: KubernetesChange): Promise<void> => {
     const { healing, version } = given;
     const named = { stranded: podsOf(given.stranded), broken: podsOf(given.broken) };
-    const next = { ...conditionsOf(given, world.clock.now()), ...named, image: version && `${repository}:${version}` };
+    const next = {
+      ...conditionsOf(given, simulation.clock.now()),
+      ...named,
+      image: version && `${repository}:${version}`,
+    };
     Object.assign(
       state.conditions,
       Object.fromEntries(Object.entries(next).filter(([, value]) => value !== undefined)),
@@ -69,12 +73,12 @@ function conditionsOf(
   };
 }
 
-function serversOf(world: World, repository: string): Servers {
-  const controls = createControls(world);
-  const nameOf = (pod: string): string => world.state.nodes[Number(pod.slice(NAME.length + 1))]?.name ?? pod;
+function serversOf(simulation: Simulation, repository: string): Servers {
+  const controls = createControls(simulation);
+  const nameOf = (pod: string): string => simulation.state.nodes[Number(pod.slice(NAME.length + 1))]?.name ?? pod;
   return {
     inspect: (pod) => {
-      const { running, sealed, frozen, version } = nodeOf(world.state, nameOf(pod));
+      const { running, sealed, frozen, version } = nodeOf(simulation.state, nameOf(pod));
       return { isRunning: running, isUnsealed: !sealed && !frozen, image: `${repository}:${version}` };
     },
     stop: async (pod) => await controls.stop(nameOf(pod)),

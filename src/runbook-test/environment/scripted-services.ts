@@ -98,7 +98,7 @@ function scriptedProbes({ environment, pause }: Around): HttpProbes {
   };
 }
 
-/** Sends something that changes the world, and so is counted and can be cut by a crash. */
+/** Sends a call with side effects, which is therefore counted and can be interrupted by a crash. */
 async function change({ environment, die }: Around, part: Part, text: string): Promise<Reply> {
   const { script } = environment;
   const call = currentCall(environment);

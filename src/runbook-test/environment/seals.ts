@@ -1,5 +1,5 @@
 import { errors, type SimulatedResponse } from "../../sandbox/vault/route.ts";
-import { createControls, type World } from "../../sandbox/vault/simulated-cluster.ts";
+import { createControls, type Simulation } from "../../sandbox/vault/simulated-cluster.ts";
 import { nodeOf } from "../../sandbox/vault/state.ts";
 import type { Reply } from "./in-process-transport.ts";
 
@@ -13,9 +13,9 @@ export type SimulatedSeals = {
   readonly around: (name: string, path: string, reply: Reply) => Reply;
 };
 
-export function createSimulatedSeals(world: World): SimulatedSeals {
-  const { state } = world;
-  const controls = createControls(world);
+export function createSimulatedSeals(simulation: Simulation): SimulatedSeals {
+  const { state } = simulation;
+  const controls = createControls(simulation);
   const original = state.settings.sealType;
   const configured = new Map<string, string>();
   const pending = new Set<string>();

@@ -4,7 +4,7 @@ import { handleRoute, handleRequest } from "../../sandbox/vault/handle-request.t
 import { setNamespace } from "../../sandbox/vault/namespaces.ts";
 import { createFaults, type SimulatedRequest } from "../../sandbox/vault/node-server.ts";
 import { errors, type Route } from "../../sandbox/vault/route.ts";
-import type { World } from "../../sandbox/vault/simulated-cluster.ts";
+import type { Simulation } from "../../sandbox/vault/simulated-cluster.ts";
 import { createState, nodeOf } from "../../sandbox/vault/state.ts";
 import { createTokenAccess } from "../../sandbox/vault/token-access.ts";
 import { settle } from "../../sandbox/vault/transitions.ts";
@@ -43,42 +43,42 @@ export type InProcessCluster = {
   readonly ownToken: () => OwnTokenSetting;
   readonly now: () => ClusterEnd;
   /** What is true, whatever the nodes say. `now` brings it up to date. */
-  readonly state: World["state"];
+  readonly state: Simulation["state"];
 };
 
 /** The test's `faults` are not applied yet. */
 export function createInProcessCluster(setting: ClusterSetting, clock: Clock): InProcessCluster {
-  const world = createTestSimulation(setting, clock);
-  const { state } = world;
+  const simulation = createTestSimulation(setting, clock);
+  const { state } = simulation;
   const extra: ExtraFaults = {
     lagging: new Map(),
     isolated: new Set(),
     migrating: new Set(),
     certificates: new Map(),
-    seals: createSimulatedSeals(world),
+    seals: createSimulatedSeals(simulation),
     audit: createSimulatedAudit(),
     kmsKey: setting.kmsKey,
   };
-  const kubernetes = setting.kubernetes && createTestKubernetes(setting.kubernetes, world);
+  const kubernetes = setting.kubernetes && createTestKubernetes(setting.kubernetes, simulation);
   const present = (): void => {
     settle(state, clock.now());
     extra.seals.settle();
     for (const [name, index] of extra.lagging) nodeOf(state, name).appliedIndex = index;
   };
   return {
-    nodes: configuredNodes(world, setting),
+    nodes: configuredNodes(simulation, setting),
     request: (name, request, route) =>
       extra.isolated.has(name)
         ? { kind: "refused" }
-        : extra.audit.around(world.state, { node: name, path: request.path }, () =>
+        : extra.audit.around(simulation.state, { node: name, path: request.path }, () =>
             extra.seals.around(
               name,
               request.path,
-              withSealFaults(reply(world, name, { request, route, present }), name, { extra, setting }),
+              withSealFaults(reply(simulation, name, { request, route, present }), name, { extra, setting }),
             ),
           ),
     change: async (change) => {
-      await applyChange(world, change, extra);
+      await applyChange(simulation, change, extra);
       if (change.kubernetes !== undefined) await kubernetes?.change(change.kubernetes);
       present();
     },
@@ -93,7 +93,7 @@ export function createInProcessCluster(setting: ClusterSetting, clock: Clock): I
     kmsKey: () => extra.kmsKey,
     drillLacks: () => (extra.drillLacks === undefined ? [] : [extra.drillLacks]),
     ownToken: () => extra.ownToken ?? {},
-    permit: world.access.grant,
+    permit: simulation.access.grant,
     now: () => {
       present();
       return {
@@ -105,7 +105,7 @@ export function createInProcessCluster(setting: ClusterSetting, clock: Clock): I
   };
 }
 
-function configuredNodes({ state }: World, setting: ClusterSetting): readonly InProcessNode[] {
+function configuredNodes({ state }: Simulation, setting: ClusterSetting): readonly InProcessNode[] {
   return state.nodes
     .filter(({ name }) => setting.unconfigured?.includes(name) !== true)
     .map(({ name, address, raftNodeId }) => ({
@@ -115,7 +115,7 @@ function configuredNodes({ state }: World, setting: ClusterSetting): readonly In
     }));
 }
 
-function createTestSimulation(setting: ClusterSetting, clock: Clock): World {
+function createTestSimulation(setting: ClusterSetting, clock: Clock): Simulation {
   const { storage = "raft", seal = "shamir", shares = 5, threshold = 3, name = "prod", product = "openbao" } = setting;
   const state = createState(
     {
@@ -173,7 +173,7 @@ type NodeRequest = {
 };
 
 function reply(
-  { state, access, faults, thawed, clock }: World,
+  { state, access, faults, thawed, clock }: Simulation,
   name: string,
   { request, route, present }: NodeRequest,
 ): Reply {

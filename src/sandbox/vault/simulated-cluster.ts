@@ -90,7 +90,7 @@ type Controls = {
 type SimulatedCall = { readonly method: string; readonly path: string; readonly node: string };
 
 /** A running simulation: the state, the servers that respond from it, and what delays them. */
-export type World = {
+export type Simulation = {
   readonly state: ClusterState;
   readonly clock: Clock;
   readonly access: TokenAccess;
@@ -106,7 +106,7 @@ export async function startSimulatedCluster(options: SimulationOptions): Promise
   const { clock } = options;
   const rootToken = options.rootToken ?? `s.${randomBytes(18).toString("hex")}`;
   const state = createState(options, clock.now());
-  const world: World = {
+  const simulation: Simulation = {
     state,
     clock,
     access: createTokenAccess(rootToken),
@@ -116,11 +116,11 @@ export async function startSimulatedCluster(options: SimulationOptions): Promise
     thawed: new Map(),
     latencyMs: 0,
   };
-  for (const node of state.nodes) await openNode(world, node);
+  for (const node of state.nodes) await openNode(simulation, node);
   settle(state, clock.now());
   const close = async (): Promise<void> => {
-    for (const { resolve } of world.thawed.values()) resolve();
-    await Promise.all([...world.servers.values()].map(async (server) => await server.close()));
+    for (const { resolve } of simulation.thawed.values()) resolve();
+    await Promise.all([...simulation.servers.values()].map(async (server) => await server.close()));
   };
   return {
     nodes: state.nodes.map(({ name, address, raftNodeId }) => ({ name, address, raftNodeId })),
@@ -128,27 +128,27 @@ export async function startSimulatedCluster(options: SimulationOptions): Promise
     clusterName: state.settings.clusterName,
     rootToken,
     unsealKeys: state.settings.unsealKeys,
-    calls: world.calls,
-    ...createControls(world),
-    policy: world.access.grant,
+    calls: simulation.calls,
+    ...createControls(simulation),
+    policy: simulation.access.grant,
     setNamespace: (name, to) => setNamespace(state, name, to),
-    logins: world.access.logins,
-    makeRootToken: (step) => takeRootTokenStep(state, world.access, step),
-    failNext: world.faults.failNext,
-    failEvery: world.faults.failEvery,
+    logins: simulation.access.logins,
+    makeRootToken: (step) => takeRootTokenStep(state, simulation.access, step),
+    failNext: simulation.faults.failNext,
+    failEvery: simulation.faults.failEvery,
     close,
     [Symbol.asyncDispose]: close,
   };
 }
 
-async function openNode(world: World, node: NodeState): Promise<void> {
-  const { state, access, faults, calls, clock } = world;
+async function openNode(simulation: Simulation, node: NodeState): Promise<void> {
+  const { state, access, faults, calls, clock } = simulation;
   const server = createNodeServer({
     faults,
     note: ({ method, path }) => calls.push({ method, path, node: node.name }),
     held: async () => {
-      if (world.latencyMs > 0) await delay(world.latencyMs, undefined, { ref: false });
-      await world.thawed.get(node.name)?.promise;
+      if (simulation.latencyMs > 0) await delay(simulation.latencyMs, undefined, { ref: false });
+      await simulation.thawed.get(node.name)?.promise;
     },
     handle: (request) => {
       const now = clock.now();
@@ -159,22 +159,22 @@ async function openNode(world: World, node: NodeState): Promise<void> {
       return response;
     },
   });
-  world.servers.set(node.name, server);
+  simulation.servers.set(node.name, server);
   await server.listen();
   node.address = `http://127.0.0.1:${server.port()}`;
   node.clusterAddress = `127.0.0.1:${server.port() + 1}`;
 }
 
 /** Each control settles the cluster before its change (to record contacts so far) and after it (to elect a leader). */
-export function createControls(world: World): Controls {
-  return { ...nodeControls(world), ...clusterControls(world) };
+export function createControls(simulation: Simulation): Controls {
+  return { ...nodeControls(simulation), ...clusterControls(simulation) };
 }
 
 type ClusterControl = "leader" | "setLatency" | "setStorage" | "setKms" | "setLeases" | "setSlowness" | "setPki";
 
-function nodeControls(world: World): Omit<Controls, ClusterControl> {
-  const { state } = world;
-  const change = (name: string, act: (node: NodeState) => void): void => changeNode(world, name, act);
+function nodeControls(simulation: Simulation): Omit<Controls, ClusterControl> {
+  const { state } = simulation;
+  const change = (name: string, act: (node: NodeState) => void): void => changeNode(simulation, name, act);
   return {
     seal: (name) => change(name, sealNode),
     unsealShare: (name, share) => change(name, (node) => void giveShare(state, node, share)),
@@ -186,52 +186,52 @@ function nodeControls(world: World): Omit<Controls, ClusterControl> {
       change(name, (node) => {
         node.running = false;
       });
-      await world.servers.get(name)?.close();
-      thaw(world, name);
+      await simulation.servers.get(name)?.close();
+      thaw(simulation, name);
     },
     start: async (name) => {
-      await world.servers.get(name)?.listen();
+      await simulation.servers.get(name)?.listen();
       change(name, (node) => {
         node.running = true;
         startSealed(state, node);
       });
     },
     freeze: (name) => {
-      world.thawed.set(name, Promise.withResolvers());
+      simulation.thawed.set(name, Promise.withResolvers());
       change(name, (node) => {
         node.frozen = true;
       });
     },
-    thaw: (name) => thaw(world, name),
+    thaw: (name) => thaw(simulation, name),
     sever: (name, isSevered) => change(name, (node) => void (node.severed = isSevered)),
     removeData: (name) => change(name, emptyNode),
     setVersion: (name, version) =>
       change(name, (node) => {
         node.version = version;
       }),
-    initialize: (name) => change(name, (node) => initializeAnew(state, node, world.clock.now())),
+    initialize: (name) => change(name, (node) => initializeAnew(state, node, simulation.clock.now())),
     restore: (name, from) => change(name, (node) => restoreSnapshot(state, node, from)),
-    rejoin: (name) => change(name, (node) => joinMember(state, node, world.clock.now())),
+    rejoin: (name) => change(name, (node) => joinMember(state, node, simulation.clock.now())),
   };
 }
 
-function clusterControls(world: World): Pick<Controls, ClusterControl> {
-  const { state } = world;
+function clusterControls(simulation: Simulation): Pick<Controls, ClusterControl> {
+  const { state } = simulation;
   return {
     leader: () => {
-      settle(state, world.clock.now());
+      settle(state, simulation.clock.now());
       return state.leader;
     },
     setLatency: (milliseconds) => {
-      world.latencyMs = milliseconds;
+      simulation.latencyMs = milliseconds;
     },
     setStorage: (available) => {
       state.isStorageDown = !available;
-      settle(state, world.clock.now());
+      settle(state, simulation.clock.now());
     },
     setKms: (available) => {
       state.kmsAvailable = available;
-      for (const { name } of state.nodes) changeNode(world, name, (node) => unsealWithKms(state, node));
+      for (const { name } of state.nodes) changeNode(simulation, name, (node) => unsealWithKms(state, node));
     },
     setSlowness: (slowness) => {
       state.system.slowness = slowness;
@@ -245,18 +245,18 @@ function clusterControls(world: World): Pick<Controls, ClusterControl> {
   };
 }
 
-function changeNode({ state, clock }: World, name: string, act: (node: NodeState) => void): void {
+function changeNode({ state, clock }: Simulation, name: string, act: (node: NodeState) => void): void {
   settle(state, clock.now());
   act(nodeOf(state, name));
   settle(state, clock.now());
 }
 
-function thaw(world: World, name: string): void {
-  changeNode(world, name, (node) => {
+function thaw(simulation: Simulation, name: string): void {
+  changeNode(simulation, name, (node) => {
     node.frozen = false;
   });
-  world.thawed.get(name)?.resolve();
-  world.thawed.delete(name);
+  simulation.thawed.get(name)?.resolve();
+  simulation.thawed.delete(name);
 }
 
 function emptyNode(node: NodeState): void {

@@ -4,12 +4,12 @@ import type { VaultCluster } from "../cluster.ts";
 import { createDnsDiscovery } from "./dns.ts";
 import { createKubernetesDiscovery } from "./kubernetes.ts";
 import { openKubernetesApi } from "./kubernetes-api.ts";
-import type { DiscoveryWorld, NodeDiscovery } from "./node-discovery.ts";
+import type { DiscoveryEnvironment, NodeDiscovery } from "./node-discovery.ts";
 import { createRaftDiscovery } from "./raft.ts";
 
 type DiscoveryConfig = Pick<ClusterConfig, "nodes" | "tls" | "discovery" | "kubernetes" | "expectedNodes">;
 
-type DiscoveryDependencies = DiscoveryWorld & {
+type DiscoveryDependencies = DiscoveryEnvironment & {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Raft discovery queries this cluster's active node for the members. */
   readonly cluster: () => VaultCluster;

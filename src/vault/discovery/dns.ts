@@ -6,7 +6,7 @@ import {
   createPolledDiscovery,
   type ApiPort,
   type DiscoveredNode,
-  type DiscoveryWorld,
+  type DiscoveryEnvironment,
   type NodeDiscovery,
 } from "./node-discovery.ts";
 
@@ -40,7 +40,7 @@ export const systemResolver: DnsResolver = {
 /** A name without records is a failure, and not a cluster without nodes. */
 export function createDnsDiscovery(
   question: DnsQuestion,
-  { resolver = systemResolver, ...world }: DiscoveryWorld & { readonly resolver?: DnsResolver },
+  { resolver = systemResolver, ...dependencies }: DiscoveryEnvironment & { readonly resolver?: DnsResolver },
 ): NodeDiscovery {
   // Only hosts of SRV records are remembered: a restarted pod keeps its name, but its address goes to another.
   const everFound = new Map<string, DiscoveredNode>();
@@ -50,7 +50,7 @@ export function createDnsDiscovery(
     for (const node of nodes) everFound.set(node.name, node);
     return nodes;
   };
-  const discovery = createPolledDiscovery({ kind: "dns", refreshMs: () => question.refresh, poll }, world);
+  const discovery = createPolledDiscovery({ kind: "dns", refreshMs: () => question.refresh, poll }, dependencies);
   return { ...discovery, recall: (name) => everFound.get(name) };
 }
 

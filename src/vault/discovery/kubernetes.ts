@@ -3,7 +3,7 @@ import { toFailure } from "../../lib/failure.ts";
 import {
   jitteredBackoffMs,
   createHeldNodes,
-  type DiscoveryWorld,
+  type DiscoveryEnvironment,
   type HeldNodes,
   type NodeDiscovery,
 } from "./node-discovery.ts";
@@ -36,11 +36,14 @@ export type WatchListener = { readonly connected: () => void; readonly changed: 
 export type WatchEnd = "ended" | "expired";
 
 /** Lists the pods once, then watches for changes. While the API is unreachable, the last known pods stay. */
-export function createKubernetesDiscovery(question: KubernetesQuestion, world: DiscoveryWorld): NodeDiscovery {
-  const held = createHeldNodes(world);
+export function createKubernetesDiscovery(
+  question: KubernetesQuestion,
+  dependencies: DiscoveryEnvironment,
+): NodeDiscovery {
+  const held = createHeldNodes(dependencies);
   const roster = createPodRoster(question.addressing, question);
   const stopping = new AbortController();
-  const noteOwners = createOwnerWarning(question, world);
+  const noteOwners = createOwnerWarning(question, dependencies);
   const first = Promise.withResolvers<void>();
   return {
     kind: "kubernetes",
@@ -50,7 +53,7 @@ export function createKubernetesDiscovery(question: KubernetesQuestion, world: D
     start: async () => {
       void followForever({
         ...question,
-        world,
+        dependencies,
         held,
         roster,
         noteOwners,
@@ -66,7 +69,7 @@ export function createKubernetesDiscovery(question: KubernetesQuestion, world: D
 /** The default selector matches every release of the charts in the namespace, and each release is a cluster. */
 function createOwnerWarning(
   { labelSelector }: KubernetesQuestion,
-  { logger }: DiscoveryWorld,
+  { logger }: DiscoveryEnvironment,
 ): (pods: readonly Pod[]) => void {
   let lastWarning = "";
   return (pods) => {
@@ -82,7 +85,7 @@ function createOwnerWarning(
 }
 
 type Following = KubernetesQuestion & {
-  readonly world: DiscoveryWorld;
+  readonly dependencies: DiscoveryEnvironment;
   readonly held: HeldNodes;
   readonly roster: PodRoster;
   readonly noteOwners: (pods: readonly Pod[]) => void;
@@ -91,7 +94,7 @@ type Following = KubernetesQuestion & {
 };
 
 async function followForever(following: Following): Promise<void> {
-  const { openApi, world, held, signal, onPolled } = following;
+  const { openApi, dependencies, held, signal, onPolled } = following;
   let failures = 0;
   const connected = (): void => {
     failures = 0;
@@ -103,13 +106,13 @@ async function followForever(following: Following): Promise<void> {
       if (!signal.aborted) held.failed(toFailure(error));
     }
     onPolled();
-    await wait(jitteredBackoffMs(failures++, world.chance), world.timers, signal);
+    await wait(jitteredBackoffMs(failures++, dependencies.chance), dependencies.timers, signal);
   }
 }
 
 /** Lists, then starts each watch where the last one stopped. Returns when the server no longer has that version. */
 async function follow(api: PodApi, connected: () => void, following: Following) {
-  const { statefulSet, world, held, roster, noteOwners, signal, onPolled } = following;
+  const { statefulSet, dependencies, held, roster, noteOwners, signal, onPolled } = following;
   const listed = await api.list(signal);
   const pods = new Map(listed.pods.map((pod) => [pod.name, pod]));
   let { version } = listed;
@@ -134,7 +137,7 @@ async function follow(api: PodApi, connected: () => void, following: Following) 
   };
   while (!signal.aborted && (await api.watch(version, listener, signal)) === "ended") {
     // Avoids a busy loop if the server ends every watch at once.
-    await wait(jitteredBackoffMs(0, world.chance), world.timers, signal);
+    await wait(jitteredBackoffMs(0, dependencies.chance), dependencies.timers, signal);
   }
 }
 

@@ -51,7 +51,7 @@ export type NodeDiscovery = {
   readonly stop: () => void;
 };
 
-export type DiscoveryWorld = {
+export type DiscoveryEnvironment = {
   readonly clock: Clock;
   readonly timers: Timers;
   /** From 0 to 1: jitter, so that many instances do not query at the same moment. */
@@ -68,8 +68,11 @@ type Polled = {
 };
 
 /** For sources that do not announce changes. Runs one search at a time. */
-export function createPolledDiscovery({ kind, refreshMs, poll }: Polled, world: DiscoveryWorld): NodeDiscovery {
-  const held = createHeldNodes(world);
+export function createPolledDiscovery(
+  { kind, refreshMs, poll }: Polled,
+  dependencies: DiscoveryEnvironment,
+): NodeDiscovery {
+  const held = createHeldNodes(dependencies);
   const stopping = new AbortController();
   let cancel = (): void => {};
   const pollAgain = async (): Promise<void> => {
@@ -80,7 +83,7 @@ export function createPolledDiscovery({ kind, refreshMs, poll }: Polled, world: 
       if (!stopping.signal.aborted) held.failed(toFailure(error));
     }
     if (!stopping.signal.aborted)
-      cancel = world.timers.after(spread(refreshMs(), world.chance), () => void pollAgain());
+      cancel = dependencies.timers.after(spread(refreshMs(), dependencies.chance), () => void pollAgain());
   };
   return {
     kind,

@@ -10,7 +10,7 @@ import {
   createPolledDiscovery,
   type ApiPort,
   type DiscoveredNode,
-  type DiscoveryWorld,
+  type DiscoveryEnvironment,
   type NodeDiscovery,
 } from "./node-discovery.ts";
 
@@ -28,7 +28,7 @@ const TIMEOUT_MS = 5000;
 const SHARED_REFRESH_MS = 5000;
 
 /** Raft's members (`read`), including dead ones and non-voters. Queries the active node unless a poll has just done so. */
-export function createRaftDiscovery(question: RaftQuestion, world: DiscoveryWorld): NodeDiscovery {
+export function createRaftDiscovery(question: RaftQuestion, dependencies: DiscoveryEnvironment): NodeDiscovery {
   let isShared = false;
   // A run that removes a member goes on naming it.
   const everFound = new Map<string, DiscoveredNode>();
@@ -43,7 +43,10 @@ export function createRaftDiscovery(question: RaftQuestion, world: DiscoveryWorl
     return nodes;
   };
   const refreshMs = (): number => Math.min(question.refresh, isShared ? SHARED_REFRESH_MS : Infinity);
-  return { ...createPolledDiscovery({ kind: "raft", refreshMs, poll }, world), recall: (name) => everFound.get(name) };
+  return {
+    ...createPolledDiscovery({ kind: "raft", refreshMs, poll }, dependencies),
+    recall: (name) => everFound.get(name),
+  };
 }
 
 async function readMembers({ cluster }: RaftQuestion, call: CallOptions): Promise<readonly RaftServer[]> {

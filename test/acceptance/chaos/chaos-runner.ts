@@ -3,7 +3,7 @@ import { silentLogger } from "../../../src/lib/logger.ts";
 import { Secret } from "../../../src/lib/secret.ts";
 import type { ClusterLocks } from "../../../src/runs/runner/ports.ts";
 import { openPostgresStore } from "../../../src/runs/store/postgres/open.ts";
-import { createChaosService } from "./chaos-world.ts";
+import { createChaosService } from "./chaos-fixture.ts";
 
 /*
  * One process of the chaos suite: it carries runs until it is killed. It says its holder on a line of its own when it begins.

@@ -11,7 +11,7 @@ import type { Store } from "../../../src/runs/store/store.ts";
 import { ROLE, startPostgresql, type RunningPostgresql } from "../../support/postgresql.ts";
 import { describeWith } from "../../support/real.ts";
 import { FULL_RUN } from "../../support/tiers.ts";
-import { createChaosService } from "./chaos-world.ts";
+import { createChaosService } from "./chaos-fixture.ts";
 import { startCountingVault, type CountingVault } from "./counting-vault.ts";
 import { startRunner, type RunnerProcess } from "./runner-process.ts";
 

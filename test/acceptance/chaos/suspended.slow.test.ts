@@ -9,7 +9,7 @@ import type { Store } from "../../../src/runs/store/store.ts";
 import { isStopped } from "../../support/is-running.ts";
 import { ROLE, startPostgresql } from "../../support/postgresql.ts";
 import { describeWith } from "../../support/real.ts";
-import { createChaosService } from "./chaos-world.ts";
+import { createChaosService } from "./chaos-fixture.ts";
 import { startCountingVault } from "./counting-vault.ts";
 import { startRunner, type RunnerProcess } from "./runner-process.ts";
 

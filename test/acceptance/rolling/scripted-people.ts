@@ -4,7 +4,7 @@ import type { StandInMessage, StandInView } from "../../../src/demo/slack/worksp
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { ACTIONS, BLOCKS, readValue, VIEWS } from "../../../src/slack/ids.ts";
 import { RUNBOOK } from "./rolling-runbook.ts";
-import { MEMBERS, type RollingWorld, type Who } from "./rolling-world.ts";
+import { MEMBERS, type RollingFixture, type Who } from "./rolling-fixture.ts";
 import { transitionsOf } from "./transitions.ts";
 
 /** What one person pressed, and what they saw of it. */
@@ -46,16 +46,16 @@ const MOST_TRIES = 3;
 const STARTED = /^Started run `(?<runId>[^`]+)`/u;
 
 /** Starts a run as alice by a command, and returns the reply; replies about her other runs may arrive at the same time. */
-export async function startRun(world: RollingWorld, cluster: string): Promise<string> {
-  const { slack } = world;
+export async function startRun(fixture: RollingFixture, cluster: string): Promise<string> {
+  const { slack } = fixture;
   const before = slack.ephemerals(MEMBERS.alice).length;
   const command = `runbook ${RUNBOOK} ${cluster}`;
-  const { outcome } = await send(world, async () => await slack.as(MEMBERS.alice).slash("/vault", command));
+  const { outcome } = await send(fixture, async () => await slack.as(MEMBERS.alice).slash("/vault", command));
   if (outcome !== "acked") return `Slack said of the command: ${outcome}`;
   const response = async (): Promise<string | undefined> => {
     for (const { text } of slack.ephemerals(MEMBERS.alice).slice(before)) {
       const runId = STARTED.exec(text)?.groups?.["runId"];
-      if (runId !== undefined && (await clusterOf(world, runId)) === cluster) return text;
+      if (runId !== undefined && (await clusterOf(fixture, runId)) === cluster) return text;
     }
     return undefined;
   };
@@ -72,14 +72,17 @@ export async function startRun(world: RollingWorld, cluster: string): Promise<st
  * Slack may hand something to a connection whose close frame is already on its way, and no app can acknowledge that.
  * Slack then tells the person, who tries once more. What was sent before the SIGTERM or after the end gets no second try.
  */
-async function send<T extends { readonly outcome: string }>(world: RollingWorld, act: () => Promise<T>): Promise<T> {
-  const mayMeetClose = world.isEnding();
+async function send<T extends { readonly outcome: string }>(
+  fixture: RollingFixture,
+  act: () => Promise<T>,
+): Promise<T> {
+  const mayMeetClose = fixture.isEnding();
   const first = await act();
   return first.outcome === "dispatch_failed" && mayMeetClose ? await act() : first;
 }
 
 /** Puts everybody to work. */
-export function callPeople(world: RollingWorld): People {
+export function callPeople(fixture: RollingFixture): People {
   const ending = new AbortController();
   const pressed: Pressed[] = [];
   let clicking = Promise.withResolvers<void>();
@@ -90,14 +93,14 @@ export function callPeople(world: RollingWorld): People {
   const work = async (who: Who): Promise<void> => {
     const tries = new Map<string, number>();
     while (!ending.signal.aborted) {
-      const question = findQuestion(world, who, ({ id }) => (tries.get(id) ?? 0) < MOST_TRIES);
+      const question = findQuestion(fixture, who, ({ id }) => (tries.get(id) ?? 0) < MOST_TRIES);
       if (question === undefined) {
         await delay(POLL_MS);
         continue;
       }
       await delay(THINK_MS);
       const { runId, what } = readValue(question.value);
-      const seen = await press(world, { who, ...question, clicked }).catch(
+      const seen = await press(fixture, { who, ...question, clicked }).catch(
         (error: unknown) => `no way to go on: ${String(error)}`,
       );
       pressed.push({ who, runId, what, seen });
@@ -127,7 +130,11 @@ type Question = {
 };
 
 /** The oldest message with a button for this person that they still want to press. */
-function findQuestion({ slack }: RollingWorld, who: Who, wants: (question: Question) => boolean): Question | undefined {
+function findQuestion(
+  { slack }: RollingFixture,
+  who: Who,
+  wants: (question: Question) => boolean,
+): Question | undefined {
   for (const message of slack.messages())
     for (const { action, value } of buttonsOf(message)) {
       const question = { id: `${message.ts} ${action} ${value}`, message, action, value };
@@ -149,20 +156,23 @@ export function buttonsOf({ blocks }: StandInMessage): readonly { readonly actio
 type Press = Omit<Question, "id"> & { readonly who: Who; readonly clicked: () => void };
 
 /** Presses and gives what the person saw. The message is the one that they had before them, however old it is by now. */
-async function press(world: RollingWorld, { who, message, action, value, clicked }: Press): Promise<Pressed["seen"]> {
-  const { slack } = world;
+async function press(
+  fixture: RollingFixture,
+  { who, message, action, value, clicked }: Press,
+): Promise<Pressed["seen"]> {
+  const { slack } = fixture;
   const { runId, what } = readValue(value);
-  const refusalCount = refusalsFor(world, who);
-  const click = send(world, async () => await slack.as(MEMBERS[who]).click(message, action, value));
+  const refusalCount = refusalsFor(fixture, who);
+  const click = send(fixture, async () => await slack.as(MEMBERS[who]).click(message, action, value));
   clicked();
   const { outcome } = await click;
   if (outcome !== "acked") return `Slack said of the click: ${outcome}`;
-  if (action !== ACTIONS.confirmGate) return await outcomeOf(world, { who, runId, what, told: refusalCount });
-  const form = await formOf(world, who, refusalCount);
+  if (action !== ACTIONS.confirmGate) return await outcomeOf(fixture, { who, runId, what, told: refusalCount });
+  const form = await formOf(fixture, who, refusalCount);
   if (typeof form === "string") return form;
   await delay(READ_MS);
-  const values = { [BLOCKS.phrase]: await clusterOf(world, runId) };
-  const submission = send(world, async () => await slack.as(MEMBERS[who]).submit(form.id, values));
+  const values = { [BLOCKS.phrase]: await clusterOf(fixture, runId) };
+  const submission = send(fixture, async () => await slack.as(MEMBERS[who]).submit(form.id, values));
   clicked();
   const submitted = await submission;
   if (submitted.outcome === "errors") {
@@ -170,33 +180,33 @@ async function press(world: RollingWorld, { who, message, action, value, clicked
     return "told";
   }
   if (submitted.outcome !== "closed") return `Slack said of the form: ${submitted.outcome}`;
-  return await outcomeOf(world, { who, runId, what, told: refusalCount });
+  return await outcomeOf(fixture, { who, runId, what, told: refusalCount });
 }
 
 type PendingClick = { readonly who: Who; readonly runId: string; readonly what: string; readonly told: number };
 
 /** Waits for what a person sees of a click: that the run took it, or a sentence. */
 async function outcomeOf(
-  world: RollingWorld,
+  fixture: RollingFixture,
   { who, runId, what, told: refusalCount }: PendingClick,
 ): Promise<Pressed["seen"]> {
   const poll = async (): Promise<"done" | "told" | undefined> => {
-    const events = (await world.store.runs.read(runId)).map(({ event }) => event);
+    const events = (await fixture.store.runs.read(runId)).map(({ event }) => event);
     if (transitionsOf(events).some((each) => each.what === what && each.who === who)) return "done";
-    return refusalsFor(world, who) > refusalCount ? "told" : undefined;
+    return refusalsFor(fixture, who) > refusalCount ? "told" : undefined;
   };
   return await waitFor("an answer", poll, { timeoutMs: PATIENCE_MS }).catch(() => "no answer");
 }
 
 /** Waits for the form that a click opens. A notice in its place, or a sentence, may say why there is none. */
-async function formOf(world: RollingWorld, who: Who, refusalCount: number): Promise<StandInView | Pressed["seen"]> {
-  const shown = (): StandInView | undefined => world.slack.views(MEMBERS[who]).at(-1);
+async function formOf(fixture: RollingFixture, who: Who, refusalCount: number): Promise<StandInView | Pressed["seen"]> {
+  const shown = (): StandInView | undefined => fixture.slack.views(MEMBERS[who]).at(-1);
   const poll = async (): Promise<StandInView | "told" | undefined> => {
     const modal = shown();
     if (modal?.view["callback_id"] === VIEWS.confirmGate) return modal;
     if (modal === undefined || !JSON.stringify(modal.view).includes("is closed"))
-      return refusalsFor(world, who) > refusalCount ? "told" : undefined;
-    await world.slack.as(MEMBERS[who]).close(modal.id);
+      return refusalsFor(fixture, who) > refusalCount ? "told" : undefined;
+    await fixture.slack.as(MEMBERS[who]).close(modal.id);
     return "told";
   };
   return await waitFor("a form", poll, { timeoutMs: PATIENCE_MS }).catch(
@@ -205,11 +215,11 @@ async function formOf(world: RollingWorld, who: Who, refusalCount: number): Prom
 }
 
 /** Counts the sentences that only this person saw, and that are about what they pressed. */
-function refusalsFor({ slack }: RollingWorld, who: Who): number {
+function refusalsFor({ slack }: RollingFixture, who: Who): number {
   return slack.ephemerals(MEMBERS[who]).filter(({ text }) => !STARTED.test(text)).length;
 }
 
-async function clusterOf({ store }: RollingWorld, runId: string): Promise<string> {
+async function clusterOf({ store }: RollingFixture, runId: string): Promise<string> {
   const [first] = await store.runs.read(runId);
   return first?.event.type === "RunStarted" ? first.event.cluster : "";
 }

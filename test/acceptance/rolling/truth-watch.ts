@@ -1,5 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
-import type { RollingWorld } from "./rolling-world.ts";
+import type { RollingFixture } from "./rolling-fixture.ts";
 import { loadRun, untruthsOf } from "./truth.ts";
 
 /** What was untrue in Slack, for how many milliseconds, and until when. */
@@ -17,7 +17,7 @@ const EVERY_MS = 100;
 const RUNS = 100;
 
 /** Begins to compare, again and again, every message with the stored state. */
-export function watchTruth({ slack, store }: RollingWorld): TruthWatch {
+export function watchTruth({ slack, store }: RollingFixture): TruthWatch {
   const ending = new AbortController();
   const since = new Map<string, number>();
   const over: Untrue[] = [];

@@ -25,12 +25,12 @@ import {
   pointedChecksum,
   relay,
   startCommand,
-  startWorld,
+  startFixture,
   taking,
   untilAttempt,
   wholeSnapshotsIn,
-  type World,
-} from "./world.ts";
+  type SnapshotFixture,
+} from "./fixture.ts";
 
 jest.setTimeout(600_000);
 
@@ -50,15 +50,15 @@ async function expectOneSnapshot(storage: BackupStorage): Promise<void> {
 
 describe("snapshots in trouble", () => {
   describeOnBoth(["vault", "openbao", "moto"], "a snapshot of 20 MiB", (product) => {
-    let world: World;
+    let fixture: SnapshotFixture;
     let moto: RunningMoto;
     let buckets = 0;
     beforeAll(async () => {
-      [world, moto] = await Promise.all([startWorld({ product, nodes: 1 }), startMoto()]);
-      await fill(world.cluster, 20);
+      [fixture, moto] = await Promise.all([startFixture({ product, nodes: 1 }), startMoto()]);
+      await fill(fixture.cluster, 20);
     });
-    afterEach(() => void (world.gate.beforePiece = undefined));
-    afterAll(async () => void (await Promise.all([world[Symbol.asyncDispose](), moto[Symbol.asyncDispose]()])));
+    afterEach(() => void (fixture.gate.beforePiece = undefined));
+    afterAll(async () => void (await Promise.all([fixture[Symbol.asyncDispose](), moto[Symbol.asyncDispose]()])));
 
     const newBucket = async (): Promise<string> => {
       await moto.createBucket(`backups-${++buckets}`);
@@ -68,19 +68,19 @@ describe("snapshots in trouble", () => {
       (await moto.client.send(new ListMultipartUploadsCommand({ Bucket }))).Uploads ?? [];
 
     it("is there once and whole after kill -9 at random bytes of its way into a directory", async () => {
-      const disk = await world.directory();
-      const storage = world.storageOf(disk);
+      const disk = await fixture.directory();
+      const storage = fixture.storageOf(disk);
       for (const bytes of fc.sample(fc.noBias(fc.integer({ min: 0, max: 19 * MIB })), 3)) {
         const before = await keysIn(storage);
-        const holding = holdAfter(world, bytes);
-        await using served = await world.serve([taking(disk, ONCE)]);
+        const holding = holdAfter(fixture, bytes);
+        await using served = await fixture.serve([taking(disk, ONCE)]);
         const release = await holding;
         await waitFor("its file", async () => (await keysIn(storage)).find((key) => !before.includes(key)));
         await served.kill("SIGKILL");
         release();
         expect(await keysIn(storage)).toEqual([expect.stringMatching(/[.]tmp$/u)]);
       }
-      await using served = await world.serve([taking(disk, ONCE)]);
+      await using served = await fixture.serve([taking(disk, ONCE)]);
       await untilAttempt(served, 1, "disk");
       await expectOneSnapshot(storage);
     });
@@ -92,24 +92,24 @@ describe("snapshots in trouble", () => {
       ["its pointer", /^(?:PUT|POST) .*latest/u, 1],
     ])("is there once and whole in a bucket after kill -9 before %s", async (_point, request, visible) => {
       const bucket = await newBucket();
-      const storage = world.storageOf(bucketAt(moto.endpoint, bucket));
+      const storage = fixture.storageOf(bucketAt(moto.endpoint, bucket));
       const reached = Promise.withResolvers<void>();
       await using proxy = await serveHttp((response, incoming) =>
         request.test(`${incoming.method} ${incoming.url}`)
           ? reached.resolve()
           : relay(moto.endpoint, incoming, response),
       );
-      await using killed = await world.serve([taking(bucketAt(proxy.endpoint, bucket), ONCE)]);
+      await using killed = await fixture.serve([taking(bucketAt(proxy.endpoint, bucket), ONCE)]);
       await reached.promise;
       await killed.kill("SIGKILL");
       expect(await wholeSnapshotsIn(storage)).toHaveLength(visible);
-      const incoming = world.gate.asked.length;
+      const incoming = fixture.gate.asked.length;
 
-      await using _again = await world.serve([taking(bucketAt(moto.endpoint, bucket), ONCE)]);
+      await using _again = await fixture.serve([taking(bucketAt(moto.endpoint, bucket), ONCE)]);
       await waitFor("the pointer", async () => (await keysIn(storage)).find((key) => key.endsWith("latest.snap")));
 
       await expectOneSnapshot(storage);
-      expect(world.gate.asked.length - incoming).toBe(1 - visible);
+      expect(fixture.gate.asked.length - incoming).toBe(1 - visible);
       expect(await unfinishedIn(bucket)).toEqual([]);
     });
 
@@ -121,14 +121,14 @@ describe("snapshots in trouble", () => {
       "fails with bucket, key and cause if S3 %s in mid-upload, and is tried again",
       async (_fault, respond, reason, cause) => {
         const bucket = await newBucket();
-        const storage = world.storageOf(bucketAt(moto.endpoint, bucket));
+        const storage = fixture.storageOf(bucketAt(moto.endpoint, bucket));
         let isBroken = true;
         await using proxy = await serveHttp((response, incoming) => {
           if (!isBroken || incoming.url?.includes("partNumber=2") !== true) relay(moto.endpoint, incoming, response);
           else if (respond !== undefined)
             incoming.resume().on("end", () => response.writeHead(respond[0]).end(errorBody(respond[1])));
         });
-        await using served = await world.serve([taking(bucketAt(proxy.endpoint, bucket), "15s")]);
+        await using served = await fixture.serve([taking(bucketAt(proxy.endpoint, bucket), "15s")]);
 
         const line = await logged(served, /a scheduled snapshot failed/u);
         expect(line).toContain(`s3://${bucket}/vault/`);
@@ -142,7 +142,7 @@ describe("snapshots in trouble", () => {
         isBroken = false;
         await untilAttempt(served, 1, "bucket");
         expect(await wholeSnapshotsIn(storage)).not.toEqual([]);
-        world.expectNoSecretIn(served.output());
+        fixture.expectNoSecretIn(served.output());
       },
     );
 
@@ -150,17 +150,17 @@ describe("snapshots in trouble", () => {
     (process.getuid?.() === 0 ? it : it.skip)(
       "leaves nothing on a full disk, and arrives once there is room",
       async () => {
-        const disk = await world.directory();
+        const disk = await fixture.directory();
         execFileSync("mount", ["-t", "tmpfs", "-o", "size=4m", "tmpfs", disk.directory]);
         try {
-          await using served = await world.serve([taking(disk, ONCE)]);
+          await using served = await fixture.serve([taking(disk, ONCE)]);
           expect(await logged(served, /a scheduled snapshot failed/u)).toMatch(
             /cannot write prod-\S+ in \S+: ENOSPC; make room/u,
           );
           expect(await readdir(disk.directory)).toEqual([]);
           execFileSync("mount", ["-o", "remount,size=64m", disk.directory]);
           await untilAttempt(served, 1, "disk");
-          await expectOneSnapshot(world.storageOf(disk));
+          await expectOneSnapshot(fixture.storageOf(disk));
         } finally {
           execFileSync("umount", [disk.directory]);
         }
@@ -170,26 +170,31 @@ describe("snapshots in trouble", () => {
     it("leaves nothing in a bucket after Ctrl-C", async () => {
       const bucket = await newBucket();
       const destination = taking(bucketAt(moto.endpoint, bucket), ONCE);
-      const holding = holdAfter(world, 18 * MIB);
-      const command = startCommand(world, ["snapshot", "save", "-c", await world.configure([destination])]);
+      const holding = holdAfter(fixture, 18 * MIB);
+      const command = startCommand(fixture, ["snapshot", "save", "-c", await fixture.configure([destination])]);
       const release = await holding;
       await waitFor("the upload", async () => (await unfinishedIn(bucket))[0]);
       command.interrupt();
       expect(await command.ended).toMatchObject({ code: 1, out: "", err: expect.stringContaining("it was stopped") });
       release();
-      expect([await keysIn(world.storageOf(destination)), await unfinishedIn(bucket)]).toEqual([[], []]);
+      expect([await keysIn(fixture.storageOf(destination)), await unfinishedIn(bucket)]).toEqual([[], []]);
     });
 
     it("is not cut off by the server's limit of 90 s for a request", async () => {
-      const disk = await world.directory();
+      const disk = await fixture.directory();
       const startedAt = performance.now();
       // The sockets hold a few MiB, so the server has most of it still to send after 100 s.
-      world.gate.beforePiece = async (passed) =>
+      fixture.gate.beforePiece = async (passed) =>
         await delay(Math.max(0, Math.min(passed / MIB, 2) * 52_000 - (performance.now() - startedAt)));
-      const { ended } = startCommand(world, ["snapshot", "save", "-c", await world.configure([taking(disk, ONCE)])]);
+      const { ended } = startCommand(fixture, [
+        "snapshot",
+        "save",
+        "-c",
+        await fixture.configure([taking(disk, ONCE)]),
+      ]);
       expect(await ended).toMatchObject({ code: 0 });
       expect(performance.now() - startedAt).toBeGreaterThan(100_000);
-      expect(await wholeSnapshotsIn(world.storageOf(disk))).toHaveLength(1);
+      expect(await wholeSnapshotsIn(fixture.storageOf(disk))).toHaveLength(1);
     });
   });
 
@@ -198,7 +203,7 @@ describe("snapshots in trouble", () => {
     "two replicas",
     (product) => {
       it("take one snapshot in each period for four destinations, one at a time, and go on without their store", async () => {
-        await using world = await startWorld({ product, nodes: 1 });
+        await using fixture = await startFixture({ product, nodes: 1 });
         await using moto = await startMoto();
         await using azurite = await startAzurite();
         await using gcs = await startFakeGcs();
@@ -206,7 +211,7 @@ describe("snapshots in trouble", () => {
         await moto.createBucket("backups");
         const container = (await azurite.createContainer()).containerName;
         const destinations = [
-          await world.directory(),
+          await fixture.directory(),
           bucketAt(moto.endpoint, "backups"),
           {
             name: "azure",
@@ -240,8 +245,8 @@ describe("snapshots in trouble", () => {
           },
         };
         const backups = destinations.map((destination) => taking(destination, "10s", { keep: { last: 2 } }));
-        await using one = await world.serve(backups, { store });
-        await using other = await world.serve(backups, { store });
+        await using one = await fixture.serve(backups, { store });
+        await using other = await fixture.serve(backups, { store });
         const output = () => one.output() + other.output();
         const takenFor = (name: string) =>
           output()
@@ -261,7 +266,7 @@ describe("snapshots in trouble", () => {
           const periods = takenFor(name).map((line) => /prod-(\d{8}T\d{5})/u.exec(line)?.[1]);
           expect(periods).toEqual([...new Set(periods)]);
         }
-        expect(world.gate.mostOpen).toBe(1);
+        expect(fixture.gate.mostOpen).toBe(1);
         expect(output()).not.toMatch(/snapshot failed|cannot remove/u);
 
         await postgresql.stop();
@@ -271,23 +276,23 @@ describe("snapshots in trouble", () => {
         await untilEach(Math.max(...destinations.map(({ name }) => takenFor(name).length)) + 1);
         await Promise.all([one.kill("SIGTERM"), other.kill("SIGTERM")]);
         for (const destination of destinations) {
-          const storage = world.storageOf(destination);
+          const storage = fixture.storageOf(destination);
           const held = await wholeSnapshotsIn(storage);
           expect(held.length).toBeLessThanOrEqual(takenFor(destination.name).length - 2);
           expect(held.map(({ sha256 }) => sha256)).toContain(await pointedChecksum(storage));
         }
-        world.expectNoSecretIn(output());
+        fixture.expectNoSecretIn(output());
       });
     },
   );
 
   describeOnBoth(["vault", "openbao"], "a cluster in trouble", (product) => {
     it("gives no backup while its key service is away", async () => {
-      await using kms = await startWorld({ product, nodes: 1 });
-      await using world = await startWorld({ product, nodes: 1, seal: { type: "transit", from: kms.cluster } });
-      const disk = await world.directory();
+      await using kms = await startFixture({ product, nodes: 1 });
+      await using fixture = await startFixture({ product, nodes: 1, seal: { type: "transit", from: kms.cluster } });
+      const disk = await fixture.directory();
       await kms.cluster.node("vault-0").seal();
-      await using served = await world.serve([taking(disk, ONCE)]);
+      await using served = await fixture.serve([taking(disk, ONCE)]);
       expect(await logged(served, /a scheduled snapshot failed/u)).toMatch(
         /cannot keep the snapshot prod-.*cannot reach its seal's key/u,
       );
@@ -295,38 +300,38 @@ describe("snapshots in trouble", () => {
 
       await kms.cluster.node("vault-0").unseal();
       await untilAttempt(served, 1, "disk");
-      await expectOneSnapshot(world.storageOf(disk));
+      await expectOneSnapshot(fixture.storageOf(disk));
     });
 
     it("gives no snapshot from a node that lost leadership just before the request", async () => {
-      await using world = await startWorld({ product, nodes: 3 });
-      const disk = await world.directory();
-      const former = await world.cluster.activeNode();
-      world.gate.beforeRequest = async () => {
-        world.gate.beforeRequest = undefined;
-        await world.cluster.call(former, "PUT", "sys/step-down");
+      await using fixture = await startFixture({ product, nodes: 3 });
+      const disk = await fixture.directory();
+      const former = await fixture.cluster.activeNode();
+      fixture.gate.beforeRequest = async () => {
+        fixture.gate.beforeRequest = undefined;
+        await fixture.cluster.call(former, "PUT", "sys/step-down");
         await waitFor(
           "another leader",
-          async () => (await world.cluster.activeNode()).name !== former.name || undefined,
+          async () => (await fixture.cluster.activeNode()).name !== former.name || undefined,
         );
         // Only once it has caught up does OpenBao's standby respond by itself.
-        const request = async () => (await world.cluster.call(former, "GET", "sys/storage/raft/snapshot")).statusCode;
+        const request = async () => (await fixture.cluster.call(former, "GET", "sys/storage/raft/snapshot")).statusCode;
         await waitFor("its answer", async () => (await request()) === (product === "openbao" ? 200 : 307) || undefined);
       };
-      await using served = await world.serve([taking(disk, ONCE)]);
+      await using served = await fixture.serve([taking(disk, ONCE)]);
       expect(await logged(served, /a scheduled snapshot failed/u)).toMatch(
         product === "openbao" ? /has just lost leadership/u : /standby/u,
       );
       await untilAttempt(served, 1, "disk");
-      const nodes = (await wholeSnapshotsIn(world.storageOf(disk))).map(({ metadata }) => metadata?.node);
-      expect(nodes).toEqual([(await world.cluster.activeNode()).name]);
+      const nodes = (await wholeSnapshotsIn(fixture.storageOf(disk))).map(({ metadata }) => metadata?.node);
+      expect(nodes).toEqual([(await fixture.cluster.activeNode()).name]);
     });
 
     it("names the listener's http_write_timeout when that aborts a slow snapshot", async () => {
       const [port] = await findFreePorts(1, { from: portsOfWorker().to - 10, to: portsOfWorker().to });
       const extraConfig = `listener "tcp" {\n address = "127.0.0.1:${port}"\n cluster_address = "127.0.0.1:0"\n tls_disable = true\n http_write_timeout = "5s"\n}`;
-      await using world = await startWorld({ product, nodes: 1, extraConfig });
-      await fill(world.cluster, 20);
+      await using fixture = await startFixture({ product, nodes: 1, extraConfig });
+      await fill(fixture.cluster, 20);
       await using slow = await serveHttp((response, incoming) =>
         relay(
           `http://127.0.0.1:${port}`,
@@ -335,11 +340,11 @@ describe("snapshots in trouble", () => {
           async (passed) => await delay(passed === 0 && incoming.url?.endsWith("/snapshot") === true ? 10_000 : 0),
         ),
       );
-      const disk = await world.directory();
+      const disk = await fixture.directory();
       const clusters = [
         { name: "prod", nodes: [{ name: "vault-0", address: slow.endpoint }], backups: [taking(disk, ONCE)] },
       ];
-      const { ended } = startCommand(world, ["snapshot", "save", "-c", await world.configure([], { clusters })]);
+      const { ended } = startCommand(fixture, ["snapshot", "save", "-c", await fixture.configure([], { clusters })]);
       expect(await ended).toMatchObject({
         code: 1,
         err: expect.stringContaining("http_write_timeout ended the snapshot after"),
@@ -348,26 +353,26 @@ describe("snapshots in trouble", () => {
     });
 
     it.each(["dies", "steps down"])("gives one whole snapshot if its leader %s in mid-stream", async (fault) => {
-      await using world = await startWorld({ product, nodes: 3 });
-      await fill(world.cluster, 20);
-      const disk = await world.directory();
-      const leader = await world.cluster.activeNode();
-      const holding = holdAfter(world, MIB);
-      await using served = await world.serve([taking(disk, ONCE)]);
+      await using fixture = await startFixture({ product, nodes: 3 });
+      await fill(fixture.cluster, 20);
+      const disk = await fixture.directory();
+      const leader = await fixture.cluster.activeNode();
+      const holding = holdAfter(fixture, MIB);
+      await using served = await fixture.serve([taking(disk, ONCE)]);
       const release = await holding;
 
       if (fault === "dies") await leader.kill();
-      else await world.cluster.call(leader, "PUT", "sys/step-down");
+      else await fixture.cluster.call(leader, "PUT", "sys/step-down");
       release();
 
       await untilAttempt(served, 1, "disk");
-      await expectOneSnapshot(world.storageOf(disk));
-      expect(world.gate.asked[0]).toBe(leader.name);
+      await expectOneSnapshot(fixture.storageOf(disk));
+      expect(fixture.gate.asked[0]).toBe(leader.name);
       if (fault !== "dies") return;
       expect(await logged(served, /a scheduled snapshot failed/u)).toMatch(
         /broke; check whether the server restarted, or whether a proxy/u,
       );
-      expect(world.gate.asked.slice(1)).toEqual([(await world.cluster.activeNode()).name]);
+      expect(fixture.gate.asked.slice(1)).toEqual([(await fixture.cluster.activeNode()).name]);
     });
   });
 });

@@ -12,12 +12,12 @@ import {
   metric,
   ONCE,
   pointedChecksum,
-  startWorld,
+  startFixture,
   taking,
   untilAttempt,
   wholeSnapshotsIn,
-  type World,
-} from "./world.ts";
+  type SnapshotFixture,
+} from "./fixture.ts";
 
 type CommandOutput = {
   readonly cluster_id: string;
@@ -26,25 +26,25 @@ type CommandOutput = {
 };
 
 describeOnBoth(["vault", "openbao"], "snapshots of a real cluster", (product) => {
-  let world: World;
+  let fixture: SnapshotFixture;
   beforeAll(async () => {
-    world = await startWorld({ product, nodes: 1, multiplier: 1 });
+    fixture = await startFixture({ product, nodes: 1, multiplier: 1 });
   });
-  afterAll(async () => await world[Symbol.asyncDispose]());
+  afterAll(async () => await fixture[Symbol.asyncDispose]());
 
   const call = async (method: string, path: string, body?: object) =>
-    (await world.cluster.call(await world.cluster.activeNode(), method, path, body)).body as CommandOutput;
+    (await fixture.cluster.call(await fixture.cluster.activeNode(), method, path, body)).body as CommandOutput;
   const sealwatch = async (args: readonly string[], signal = new AbortController().signal) => {
     const [out, err]: [string[], string[]] = [[], []];
     const print = (lines: string[]) => (line: string) => void lines.push(line);
     const io = { out: print(out), exact: print(out), err: print(err), ask: async () => undefined, interactive: false };
-    const code = await main(args, { io, env: world.env, signal });
+    const code = await main(args, { io, env: fixture.env, signal });
     return { code, out: out.join("\n"), err: err.join("\n") };
   };
 
   it("are taken between two reloads, with a login that has the printed policy and is revoked each time", async () => {
-    const disk = await world.directory();
-    const file = await world.configure([disk]);
+    const disk = await fixture.directory();
+    const file = await fixture.configure([disk]);
     await call("PUT", "sys/policies/acl/snapshots", {
       policy: (await sealwatch(["policy", "snapshots", "-c", file])).out,
     });
@@ -60,14 +60,14 @@ describeOnBoth(["vault", "openbao"], "snapshots of a real cluster", (product) =>
     await using served = await serveProcess(file, { SECRET_ID: secretId });
     expect(await (await fetch(`${served.address}/metrics`)).text()).not.toContain("sealwatch_snapshot_");
 
-    await world.configure([{ ...disk, take: { every: "1s", keep: { last: 2 }, auth } }], {}, file);
+    await fixture.configure([{ ...disk, take: { every: "1s", keep: { last: 2 }, auth } }], {}, file);
     served.hangUp();
     await logged(served, /removed an expired snapshot/u);
     await untilAttempt(served, 1, "disk");
     expect(await metric(served, "sealwatch_backup_interval_seconds")).toBe(1);
     // The destination's `refresh` is five minutes.
     await waitFor("a listing", async () => ((await metric(served, "sealwatch_backup_objects")) ?? 0) >= 2 || undefined);
-    await world.configure([disk], {}, file);
+    await fixture.configure([disk], {}, file);
     served.hangUp();
     await waitFor(
       "the agent's end",
@@ -75,7 +75,7 @@ describeOnBoth(["vault", "openbao"], "snapshots of a real cluster", (product) =>
     );
     await served.kill("SIGTERM");
 
-    const storage = world.storageOf(disk);
+    const storage = fixture.storageOf(disk);
     const snapshots = await wholeSnapshotsIn(storage);
     const newest = snapshots.at(-1);
     expect(newest?.key).toMatch(new RegExp(`^prod-\\d{8}T\\d{6}Z-${clusterId.slice(0, 8)}[.]snap$`, "u"));
@@ -102,12 +102,12 @@ describeOnBoth(["vault", "openbao"], "snapshots of a real cluster", (product) =>
   });
 
   it("are saved from the terminal into a file or a destination, and never over a file", async () => {
-    const [first, second] = [await world.directory("first"), await world.directory("second")];
-    const config = await world.configure([taking(first, ONCE), second]);
-    const file = join(world.path, "by-hand.snap");
+    const [first, second] = [await fixture.directory("first"), await fixture.directory("second")];
+    const config = await fixture.configure([taking(first, ONCE), second]);
+    const file = join(fixture.path, "by-hand.snap");
 
     const result = await sealwatch(["snapshot", "save", "-c", config, "--to", "second", "--json"]);
-    const [stored] = await wholeSnapshotsIn(world.storageOf(second));
+    const [stored] = await wholeSnapshotsIn(fixture.storageOf(second));
     expect(stored?.key).toMatch(/^prod-\d{8}T\d{6}Z-manual[.]snap$/u);
     expect(JSON.parse(result.out)).toEqual({
       saved: true,
@@ -118,7 +118,7 @@ describeOnBoth(["vault", "openbao"], "snapshots of a real cluster", (product) =>
 
     expect(await sealwatch(["snapshot", "save", "-c", config, file])).toMatchObject({
       code: 0,
-      out: expect.stringContaining(`Saved and verified by-hand.snap in ${world.path}.\nIt is from vault-0 of prod: `),
+      out: expect.stringContaining(`Saved and verified by-hand.snap in ${fixture.path}.\nIt is from vault-0 of prod: `),
     });
     expect(await sealwatch(["snapshot", "save", "-c", config, file])).toMatchObject({
       code: 1,
@@ -128,10 +128,10 @@ describeOnBoth(["vault", "openbao"], "snapshots of a real cluster", (product) =>
   });
 
   it("leave nothing after Ctrl-C", async () => {
-    const disk = await world.directory();
-    const config = await world.configure([taking(disk, ONCE)]);
+    const disk = await fixture.directory();
+    const config = await fixture.configure([taking(disk, ONCE)]);
     const interrupt = new AbortController();
-    const holding = holdAfter(world, 0);
+    const holding = holdAfter(fixture, 0);
     const saving = sealwatch(["snapshot", "save", "-c", config], interrupt.signal);
     const release = await holding;
     await waitFor("a temporary file", async () => (await readdir(disk.directory))[0]);
@@ -144,10 +144,10 @@ describeOnBoth(["vault", "openbao"], "snapshots of a real cluster", (product) =>
   });
 
   it("are not requested from a cluster with another id", async () => {
-    const disk = await world.directory();
-    const nodes = [{ name: "vault-0", address: world.cluster.node("vault-0").address }];
+    const disk = await fixture.directory();
+    const nodes = [{ name: "vault-0", address: fixture.cluster.node("vault-0").address }];
     const clusters = [{ name: "prod", clusterId: "11111111-another", nodes, backups: [taking(disk, ONCE)] }];
-    expect(await sealwatch(["snapshot", "save", "-c", await world.configure([], { clusters })])).toMatchObject({
+    expect(await sealwatch(["snapshot", "save", "-c", await fixture.configure([], { clusters })])).toMatchObject({
       code: 1,
       err: expect.stringContaining("but prod is 11111111-another"),
     });
@@ -155,13 +155,13 @@ describeOnBoth(["vault", "openbao"], "snapshots of a real cluster", (product) =>
   });
 
   it("have doctor name the login that lacks the right", async () => {
-    const token = join(world.path, "weak-token");
+    const token = join(fixture.path, "weak-token");
     await writeFile(
       token,
-      await world.cluster.createToken('path "sys/capabilities-self" { capabilities = ["update"] }'),
+      await fixture.cluster.createToken('path "sys/capabilities-self" { capabilities = ["update"] }'),
     );
-    const [good, weak] = [await world.directory("good"), await world.directory("weak")];
-    const config = await world.configure([taking(good, "6h"), taking(weak, "6h", { token: { file: token } })]);
+    const [good, weak] = [await fixture.directory("good"), await fixture.directory("weak")];
+    const config = await fixture.configure([taking(good, "6h"), taking(weak, "6h", { token: { file: token } })]);
 
     const rows: { rule: string }[] = JSON.parse((await sealwatch(["doctor", "-c", config, "--json"])).out);
 

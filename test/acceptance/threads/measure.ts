@@ -6,13 +6,13 @@ import { viewRun } from "../../../src/runs/engine/view.ts";
 import type { AnyRun } from "../../../src/runs/screen/remarks.ts";
 import { answerOptions, currentTitle } from "../../../src/runs/screen/request.ts";
 import { ACTIONS, numbered } from "../../../src/slack/ids.ts";
-import { begin, type SlackWorld } from "../../support/slack-hands.ts";
+import { begin, type SlackFixture } from "../../support/slack-hands.ts";
 import { type PersonName } from "../../support/slack-people.ts";
 import { countWords, visibleText } from "./count-words.ts";
 import type { Emergency, Figures, Machines } from "./five.ts";
 import type { Hands, Press, ShownButton } from "./hands.ts";
 
-export type TestEnvironment = { readonly world: SlackWorld; readonly machines: Machines; readonly hands: Hands };
+export type TestEnvironment = { readonly fixture: SlackFixture; readonly machines: Machines; readonly hands: Hands };
 
 /** To start the run, and to open its thread. */
 const FIRST_CLICKS = 2;
@@ -25,18 +25,18 @@ export async function measureThread(
   environment: TestEnvironment,
   emergency: Emergency,
 ): Promise<{ figures: Figures; thread: string; run: AnyRun }> {
-  const { world, machines, hands } = environment;
+  const { fixture, machines, hands } = environment;
   await emergency.breakIt?.(machines);
-  const runId = await begin(world, {
+  const runId = await begin(fixture, {
     command: `runbook ${emergency.runbook} prod ${emergency.inputs?.(machines) ?? ""}`,
   });
   const texts = new Map<string, string>();
   const answered = new Set<string>();
   let [clicks, wordsBeforeFix] = [FIRST_CLICKS, Infinity];
   for (;;) {
-    const { run, message } = await nextRequest(world, runId, answered);
+    const { run, message } = await nextRequest(fixture, runId, answered);
     answered.add(message.ts);
-    for (const each of messagesOf(world, runId))
+    for (const each of messagesOf(fixture, runId))
       if (countWords(visibleText(each)) > countWords(texts.get(each.ts) ?? "")) texts.set(each.ts, visibleText(each));
     await hands.read?.(message);
     const thread = [...texts.values()].join("\n\n");
@@ -68,20 +68,20 @@ function wordsFromFix(message: StandInMessage): number {
   return countWords(/(?:```|^Approve…?$)[^]*/mu.exec(visibleText(message))?.[0] ?? "");
 }
 
-function messagesOf({ slack }: SlackWorld, runId: string, key = ""): readonly StandInMessage[] {
+function messagesOf({ slack }: SlackFixture, runId: string, key = ""): readonly StandInMessage[] {
   return slack.messages().filter(({ metadata }) => JSON.stringify(metadata ?? {}).includes(`run:${runId}/${key}`));
 }
 
-async function nextRequest(world: SlackWorld, runId: string, answered: ReadonlySet<string>) {
+async function nextRequest(fixture: SlackFixture, runId: string, answered: ReadonlySet<string>) {
   const poll = async () => {
-    const run = (await world.app.core.runs.get(runId))?.run;
+    const run = (await fixture.app.core.runs.get(runId))?.run;
     if (run === undefined) return undefined;
     const key = run.status === "finished" ? "end" : `${run.phase.name}:${viewRun(run).currentStep}`;
-    const message = messagesOf(world, runId, key).find(({ ts }) => !answered.has(ts));
+    const message = messagesOf(fixture, runId, key).find(({ ts }) => !answered.has(ts));
     return message && { run, message };
   };
   await waitFor("a request or the end", poll, { timeoutMs: 180_000 });
-  await world.app.slack?.idle();
+  await fixture.app.slack?.idle();
   return await waitFor("the request as it was last drawn", poll, { timeoutMs: 180_000 });
 }
 

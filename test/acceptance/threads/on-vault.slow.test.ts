@@ -7,7 +7,7 @@ import { readVersion, requireBinary } from "../../support/binaries.ts";
 import { describeWith } from "../../support/real.ts";
 import { slowDownDisk } from "../../support/slow-disk.ts";
 import { openPage, PHONE, startChromium } from "../../web/browser.ts";
-import { settingsOf, startSurroundings } from "../night-world.ts";
+import { settingsOf, startSurroundings } from "../night-fixture.ts";
 import { FIVE, type Machines } from "./five.ts";
 import { browserHands } from "./hands.ts";
 import { measureThread } from "./measure.ts";
@@ -58,12 +58,16 @@ describeWith(["vault", "vault-previous", "chromium", "strace"], "by clicks at 37
       held.defer(app.stop);
       const { page } = await openPage(held.use(await startChromium()), slack.pageUrl, PHONE);
       const file = SCREENS && `${SCREENS}/vault-${emergency.runbook}`;
-      const world = {
+      const fixture = {
         app,
         slack,
         alert: async () => await Promise.reject(new Error("these runs begin with a command")),
       };
-      const environment = { world, machines: await machinesOf(cluster, held), hands: browserHands(slack, page, file) };
+      const environment = {
+        fixture,
+        machines: await machinesOf(cluster, held),
+        hands: browserHands(slack, page, file),
+      };
       const { figures, thread, run } = await measureThread(environment, emergency);
       if (file !== undefined) await writeFile(`${file}.txt`, `${JSON.stringify(figures)}\n\n${thread}\n`);
       expect(run).toMatchObject(emergency.restsAt === undefined ? { result: "resolved" } : { status: "open" });

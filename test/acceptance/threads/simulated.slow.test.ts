@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { expect, it } from "@jest/globals";
 import { openPage, PHONE, startChromium } from "../../web/browser.ts";
-import { startPlays, type PlaysWorld } from "../slack-plays-world.ts";
+import { startPlays, type ScenarioFixture } from "../slack-scenarios-fixture.ts";
 import { FIVE, OF_CLIENTS, WITH_AUTO_UNSEAL, type Figures, type Machines } from "./five.ts";
 import { browserHands, protocolHands } from "./hands.ts";
 import { measureThread } from "./measure.ts";
@@ -9,7 +9,7 @@ import { measureThread } from "./measure.ts";
 /** A directory. With it, people click in Chromium at 375 px, and it gets each thread's screens, text and figures. */
 const SCREENS = process.env["THREAD_SCREENS"];
 
-function machinesOf({ cluster }: PlaysWorld): Machines {
+function machinesOf({ cluster }: ScenarioFixture): Machines {
   return {
     ...cluster,
     leader: "vault-0",
@@ -31,12 +31,12 @@ it.concurrent.each(
 )(
   "the thread of %s stays within its limits",
   async (name, emergency) => {
-    await using world = await startPlays("socket", emergency.variant === undefined ? "shamir" : "awskms");
+    await using fixture = await startPlays("socket", emergency.variant === undefined ? "shamir" : "awskms");
     await using browser = SCREENS === undefined ? undefined : await startChromium();
     const file = `${SCREENS}/${name.replaceAll(" ", "-")}`;
-    const opened = browser && (await openPage(browser, world.slack.pageUrl, PHONE));
-    const hands = opened === undefined ? protocolHands(world.slack) : browserHands(world.slack, opened.page, file);
-    const { figures, thread, run } = await measureThread({ world, machines: machinesOf(world), hands }, emergency);
+    const opened = browser && (await openPage(browser, fixture.slack.pageUrl, PHONE));
+    const hands = opened === undefined ? protocolHands(fixture.slack) : browserHands(fixture.slack, opened.page, file);
+    const { figures, thread, run } = await measureThread({ fixture, machines: machinesOf(fixture), hands }, emergency);
     if (SCREENS !== undefined) await writeFile(`${file}.txt`, `${JSON.stringify(figures)}\n\n${thread}\n`);
     expect(run).toMatchObject(emergency.restsAt === undefined ? { result: "resolved" } : { status: "open" });
     expect(Object.entries(figures).filter(([name, value]) => value > emergency.limits[name as keyof Figures])).toEqual(
@@ -44,7 +44,7 @@ it.concurrent.each(
     );
     expect(thread).not.toMatch(/took \d+m?s$|Step \d+ of \d+/mu);
     expect(thread.split("Do not paste key shares").length).toBeLessThanOrEqual(2);
-    expect(world.slack.calls().filter(({ ok, error }) => !ok && error !== "ratelimited")).toEqual([]);
+    expect(fixture.slack.calls().filter(({ ok, error }) => !ok && error !== "ratelimited")).toEqual([]);
   },
   400_000,
 );

@@ -3,13 +3,13 @@ import { renderRun } from "../../../src/cli/run/render-run.ts";
 import { wrapLine } from "../../../src/cli/wrap.ts";
 import { viewRun } from "../../../src/runs/engine/view.ts";
 import { begin } from "../../support/slack-hands.ts";
-import { startPlays } from "../slack-plays-world.ts";
+import { startPlays } from "../slack-scenarios-fixture.ts";
 
 it("prints at most 12 lines of 80 columns before the unseal command", async () => {
-  await using world = await startPlays("socket");
-  world.cluster.seal("vault-2");
-  const runId = await begin(world, { command: "runbook sealed-node prod vault-2" });
-  const { run } = await world.see(runId, "asks for key shares", (loaded) => viewRun(loaded.run).state === "waiting");
+  await using fixture = await startPlays("socket");
+  fixture.cluster.seal("vault-2");
+  const runId = await begin(fixture, { command: "runbook sealed-node prod vault-2" });
+  const { run } = await fixture.see(runId, "asks for key shares", (loaded) => viewRun(loaded.run).state === "waiting");
   const printed = renderRun(run)
     .flatMap(({ lines }) => lines)
     .join("\n");

@@ -12,7 +12,7 @@ import { openBaoForTest } from "../../support/openbao.ts";
 import { describeWith } from "../../support/real.ts";
 import { FULL_RUN } from "../../support/tiers.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
-import { broken, createRealWorld, textOf, type RealAction, type RealWorld } from "../real-world.ts";
+import { broken, createRealFixture, textOf, type RealAction, type RealFixture } from "../real-fixture.ts";
 
 const LEASES = FULL_RUN ? 5000 : 1500;
 /** OpenBao revokes some 80 leases a second on a slow disk. */
@@ -22,15 +22,15 @@ const REQUEST_TIMEOUT_MS = 5000;
 
 describeWith(["openbao", "openssl"], "the actions on a real OpenBao cluster", () => {
   let server: OpenBaoCluster;
-  let world: RealWorld;
+  let fixture: RealFixture;
 
   beforeAll(async () => {
     server = await openBaoForTest({ nodes: 3, clusterName: "prod" });
-    world = await createRealWorld(server);
+    fixture = await createRealFixture(server);
   });
 
   afterAll(async () => {
-    await world[Symbol.asyncDispose]();
+    await fixture[Symbol.asyncDispose]();
     await server[Symbol.asyncDispose]();
   });
 
@@ -39,13 +39,13 @@ describeWith(["openbao", "openssl"], "the actions on a real OpenBao cluster", ()
 
   /** A change that the server acknowledges but does not make: the probe must not see it as made. */
   const catchesTheLie = async (action: RealAction, method: string, path: RegExp): Promise<void> => {
-    await world.whileLying({ method, path, answer: "204" }, async () => void (await action.perform()));
+    await fixture.whileLying({ method, path, answer: "204" }, async () => void (await action.perform()));
     expect(await action.probe()).toMatchObject({ verdict: "not-done" });
   };
 
   it("vault.rate-limit-quota-set limits a path, and vault.rate-limit-quota-clear takes it away", async () => {
     const input = { name: "slow-cubby", path: "cubbyhole", rate: 12.5, interval_seconds: 10 };
-    const set = await world.act("vault.rate-limit-quota-set", input);
+    const set = await fixture.act("vault.rate-limit-quota-set", input);
     expect(broken(await set.preconditions())).toEqual([]);
     await catchesTheLie(set, "POST", /rate-limit/u);
     expect(await set.perform()).toEqual(input);
@@ -54,7 +54,7 @@ describeWith(["openbao", "openssl"], "the actions on a real OpenBao cluster", ()
       data: { rate: 12.5, interval: 10, path: "cubbyhole/" },
     });
 
-    const clear = await world.act("vault.rate-limit-quota-clear", { name: "slow-cubby" });
+    const clear = await fixture.act("vault.rate-limit-quota-clear", { name: "slow-cubby" });
     expect(broken(await clear.preconditions())).toEqual([]);
     await catchesTheLie(clear, "DELETE", /rate-limit/u);
     await clear.perform();
@@ -63,10 +63,10 @@ describeWith(["openbao", "openssl"], "the actions on a real OpenBao cluster", ()
   });
 
   it("vault.rate-limit-quota-set is refused for every path at once, unless that is said, and on no mount", async () => {
-    const all = await world.act("vault.rate-limit-quota-set", { name: "all", rate: 1 });
+    const all = await fixture.act("vault.rate-limit-quota-set", { name: "all", rate: 1 });
     expect(broken(await all.preconditions())).toEqual(["scope"]);
     await expect(all.perform()).rejects.toMatchObject({ reason: "refused" });
-    const nowhere = await world.act("vault.rate-limit-quota-set", { name: "no-mount", path: "nowhere", rate: 1 });
+    const nowhere = await fixture.act("vault.rate-limit-quota-set", { name: "no-mount", path: "nowhere", rate: 1 });
     await expect(nowhere.perform()).rejects.toMatchObject({
       reason: "refused",
       message: expect.stringContaining("invalid mount"),
@@ -76,7 +76,7 @@ describeWith(["openbao", "openssl"], "the actions on a real OpenBao cluster", ()
 
   it("vault.rotate-keyring puts a new key in use", async () => {
     const { data } = (await root("GET", "sys/key-status")) as { readonly data: { readonly term: number } };
-    const rotate = await world.act("vault.rotate-keyring", { term: data.term });
+    const rotate = await fixture.act("vault.rotate-keyring", { term: data.term });
     expect(broken(await rotate.preconditions())).toEqual([]);
     await catchesTheLie(rotate, "PUT", /sys\/rotate$/u);
     expect(await rotate.perform()).toEqual({ replaced_term: data.term });
@@ -91,7 +91,7 @@ describeWith(["openbao", "openssl"], "the actions on a real OpenBao cluster", ()
   it("vault.rotate-keyring waits for a ceremony of the key holders", async () => {
     await root("POST", "sys/rotate/root/init", { secret_shares: 1, secret_threshold: 1 });
     const { data } = (await root("GET", "sys/key-status")) as { readonly data: { readonly term: number } };
-    const rotate = await world.act("vault.rotate-keyring", { term: data.term });
+    const rotate = await fixture.act("vault.rotate-keyring", { term: data.term });
     expect(broken(await rotate.preconditions())).toEqual(["ceremony"]);
     await root("DELETE", "sys/rotate/root/init");
     expect(broken(await rotate.preconditions())).toEqual([]);
@@ -100,7 +100,7 @@ describeWith(["openbao", "openssl"], "the actions on a real OpenBao cluster", ()
   it("vault.revoke-accessor revokes a token with its children", async () => {
     const made = (await root("POST", "auth/token/create", { policies: ["default"], display_name: "ci" })) as Made;
     const { accessor, client_token: token } = made.auth;
-    const revoke = await world.act("vault.revoke-accessor", { accessor });
+    const revoke = await fixture.act("vault.revoke-accessor", { accessor });
     const facts = await revoke.preconditions();
     expect(broken(facts)).toEqual([]);
     expect(textOf(facts, "token")).toContain('"token-ci"');
@@ -116,10 +116,10 @@ describeWith(["openbao", "openssl"], "the actions on a real OpenBao cluster", ()
 
   it("vault.revoke-accessor wants a root token named as one", async () => {
     const made = (await root("POST", "auth/token/create", { policies: ["root"], ttl: "1h" })) as Made;
-    const unsaid = await world.act("vault.revoke-accessor", { accessor: made.auth.accessor });
+    const unsaid = await fixture.act("vault.revoke-accessor", { accessor: made.auth.accessor });
     expect(broken(await unsaid.preconditions())).toEqual(["root"]);
     await expect(unsaid.perform()).rejects.toMatchObject({ reason: "refused" });
-    const said = await world.act("vault.revoke-accessor", { accessor: made.auth.accessor, root: true });
+    const said = await fixture.act("vault.revoke-accessor", { accessor: made.auth.accessor, root: true });
     expect(broken(await said.preconditions())).toEqual([]);
     await said.perform();
     expect(await said.probe()).toMatchObject({ verdict: "done" });
@@ -127,7 +127,7 @@ describeWith(["openbao", "openssl"], "the actions on a real OpenBao cluster", ()
 
   it(`vault.revoke-prefix revokes ${LEASES} leases, and is reported as in progress until it finishes`, async () => {
     await makeLeases({ cluster: server, token: server.rootToken, mounts: 1, each: LEASES });
-    const revoke = await world.act("vault.revoke-prefix", { prefix: "auth/approle-0/login" });
+    const revoke = await fixture.act("vault.revoke-prefix", { prefix: "auth/approle-0/login" });
     const facts = await revoke.preconditions();
     expect(broken(facts)).toEqual([]);
     expect(textOf(facts, "scope")).toContain("LOGS OUT PEOPLE AND APPLICATIONS");
@@ -164,7 +164,7 @@ describeWith(["openbao", "openssl"], "the actions on a real OpenBao cluster", ()
   ];
 
   it.each(refusals)("vault.revoke-prefix refuses $name, and calls nothing", async ({ prefix }) => {
-    const revoke = await world.act("vault.revoke-prefix", { prefix });
+    const revoke = await fixture.act("vault.revoke-prefix", { prefix });
     expect(broken(await revoke.preconditions())).toEqual(["scope"]);
     await expect(revoke.perform()).rejects.toMatchObject({ reason: "refused" });
   });
@@ -173,16 +173,16 @@ describeWith(["openbao", "openssl"], "the actions on a real OpenBao cluster", ()
     await using directory = await temporaryDirectory();
     const { storage } = createDirectoryDestination({ name: "nfs", directory: directory.path, suffix: ".snap" });
     const snapshots = createSnapshotTarget(new Map([["prod", createStoredSnapshots(storage)]]));
-    const save = await world.act("vault.snapshot-save", { name: "night.snap" }, { snapshots });
+    const save = await fixture.act("vault.snapshot-save", { name: "night.snap" }, { snapshots });
     expect(broken(await save.preconditions())).toEqual([]);
 
-    await world.whileLying({ method: "GET", path: /raft\/snapshot/u, answer: "cut" }, async () => {
+    await fixture.whileLying({ method: "GET", path: /raft\/snapshot/u, answer: "cut" }, async () => {
       await expect(save.perform()).rejects.toMatchObject({
         reason: "invalid-answer",
         message: expect.stringContaining("its gzip is truncated"),
       });
     });
-    await world.whileLying({ method: "GET", path: /raft\/snapshot/u, answer: "204" }, async () => {
+    await fixture.whileLying({ method: "GET", path: /raft\/snapshot/u, answer: "204" }, async () => {
       await expect(save.perform()).rejects.toMatchObject({ reason: "invalid-answer" });
     });
     expect(await save.probe()).toMatchObject({ verdict: "not-done" });
@@ -208,7 +208,7 @@ describeWith(["openbao", "openssl"], "the actions on a real OpenBao cluster", ()
   });
 
   it("vault.audit-disable says beforehand what OpenBao refuses: devices that its configuration file declares", async () => {
-    const disable = await world.act("vault.audit-disable", { device: "file-a" });
+    const disable = await fixture.act("vault.audit-disable", { device: "file-a" });
     const facts = await disable.preconditions();
     expect(broken(facts)).toEqual(["by-api"]);
     expect(textOf(facts, "by-api")).toContain("declares file-a");
@@ -221,7 +221,7 @@ describeWith(["openbao", "openssl"], "the actions on a real OpenBao cluster", ()
 
   it("vault.step-down moves the leadership", async () => {
     const former = (await server.activeNode()).name;
-    const down = await world.act("vault.step-down", { node: former });
+    const down = await fixture.act("vault.step-down", { node: former });
     await waitFor("followers that caught up", async () =>
       broken(await down.preconditions()).length === 0 ? true : undefined,
     );
@@ -243,7 +243,7 @@ describeWith(["openbao", "openssl"], "the actions on a real OpenBao cluster", ()
     const dead = server.nodes.find(({ name }) => name !== active.name);
     if (dead === undefined) throw new Error("there is no other node");
     await dead.kill();
-    const remove = await world.act("vault.raft-remove-peer", { node: dead.name });
+    const remove = await fixture.act("vault.raft-remove-peer", { node: dead.name });
     await waitFor(
       "the facts of a removal",
       async () => (broken(await remove.preconditions()).length === 0 ? true : undefined),

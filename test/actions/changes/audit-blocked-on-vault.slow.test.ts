@@ -3,14 +3,14 @@ import { auditDisable } from "../../../src/actions/changes/audit-disable.ts";
 import { systemClock } from "../../../src/app/system.ts";
 import { blockAudit } from "../../runbooks/drills/audit-faults.ts";
 import { describeWith } from "../../support/real.ts";
-import { startOperatorWorld } from "../../vault/minting/operator-world.ts";
+import { startOperatorFixture } from "../../vault/minting/operator-fixture.ts";
 
 jest.setTimeout(240_000);
 
 describeWith(["vault"], "while one of two audit devices of HashiCorp Vault blocks", () => {
   it("the good one may not be disabled, and a token is minted that disables the other", async () => {
-    await using world = await startOperatorWorld("vault", { reads: true });
-    const { bao, cluster } = world;
+    await using fixture = await startOperatorFixture("vault", { reads: true });
+    const { bao, cluster } = fixture;
     await using _fault = await blockAudit(bao, await bao.activeNode());
     const context = { cluster, clock: systemClock, signal: new AbortController().signal, services: {} };
     const call = { action: auditDisable.name, run: "run-1", step: "unblock", ttlMs: auditDisable.performWithinMs };

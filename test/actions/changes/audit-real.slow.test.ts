@@ -5,7 +5,7 @@ import type { OpenBaoNode } from "../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { openBaoForTest } from "../../support/openbao.ts";
 import { describeWith } from "../../support/real.ts";
-import { broken, createRealWorld } from "../real-world.ts";
+import { broken, createRealFixture } from "../real-fixture.ts";
 
 describeWith(["openbao", "openssl"], "vault.audit-disable on a real OpenBao whose devices come by its API", () => {
   it("takes a device away, is not believed for an answer, and never takes the last one", async () => {
@@ -13,7 +13,7 @@ describeWith(["openbao", "openssl"], "vault.audit-disable on a real OpenBao whos
     const [node] = server.nodes;
     if (node === undefined) throw new Error("there is no node");
     await allowDevicesByApi(node);
-    await using world = await createRealWorld(server);
+    await using fixture = await createRealFixture(server);
     for (const name of ["one", "two"]) {
       // OpenBao returns 400 in the first moments of a leader.
       await waitFor(`the device ${name}`, async () => {
@@ -23,9 +23,9 @@ describeWith(["openbao", "openssl"], "vault.audit-disable on a real OpenBao whos
       });
     }
 
-    const disable = await world.act("vault.audit-disable", { device: "one" });
+    const disable = await fixture.act("vault.audit-disable", { device: "one" });
     expect(broken(await disable.preconditions())).toEqual([]);
-    await world.whileLying(
+    await fixture.whileLying(
       { method: "DELETE", path: /sys\/audit/u, answer: "204" },
       async () => void (await disable.perform()),
     );
@@ -33,7 +33,7 @@ describeWith(["openbao", "openssl"], "vault.audit-disable on a real OpenBao whos
     expect(await disable.perform()).toEqual({ disabled: "one" });
     expect(await disable.probe()).toEqual({ verdict: "done", evidence: "audit devices on vault-0: two/" });
 
-    const last = await world.act("vault.audit-disable", { device: "two/" });
+    const last = await fixture.act("vault.audit-disable", { device: "two/" });
     expect(broken(await last.preconditions())).toEqual(["another"]);
     await expect(last.perform()).rejects.toMatchObject({ reason: "refused" });
   });

@@ -18,9 +18,9 @@ const COMMAND: ExecCommand = {
 };
 const WELL: ProcessEnd = { exitCode: 0, endedBy: "", timedOut: false, output: "", cut: false };
 
-type World = { readonly services: ActionServices; readonly ran: (readonly string[])[] };
+type Fixture = { readonly services: ActionServices; readonly ran: (readonly string[])[] };
 
-function world(command: Partial<ExecCommand> = {}, exit: Partial<ProcessEnd> = {}, executable = true): World {
+function createFixture(command: Partial<ExecCommand> = {}, exit: Partial<ProcessEnd> = {}, executable = true): Fixture {
   const ran: (readonly string[])[] = [];
   const go = async (_: ExecCommand, argv: readonly string[]): Promise<ProcessEnd> => {
     ran.push(argv);
@@ -38,12 +38,17 @@ function world(command: Partial<ExecCommand> = {}, exit: Partial<ProcessEnd> = {
 }
 
 const well = () => createFakeCluster(["active", "standby", "standby"]);
-const bind = ({ services }: World, input: { name?: string; node?: string } = { node: "vault-2" }) =>
+const bind = ({ services }: Fixture, input: { name?: string; node?: string } = { node: "vault-2" }) =>
   bindAction("exec.run", { name: "restart-vault", ...input }, services);
 
 describe("exec.run", () => {
   it("gives the gate the command as its call, and the description as its cost", () => {
-    const context = { cluster: well().cluster, clock: systemClock, signal: new AbortController().signal, ...world() };
+    const context = {
+      cluster: well().cluster,
+      clock: systemClock,
+      signal: new AbortController().signal,
+      ...createFixture(),
+    };
     expect(execRun.explain({ name: "restart-vault", node: "vault-2" }, context)).toEqual({
       call: "/usr/bin/ssh https://vault-2.example:8200 'restart now' vault-2 prod",
       cost: "Restarts Vault on a node",
@@ -52,7 +57,7 @@ describe("exec.run", () => {
   });
 
   it("shows the exact arguments, which are what people approve", async () => {
-    expect(await bind(world()).fact(well(), "command")).toEqual({
+    expect(await bind(createFixture()).fact(well(), "command")).toEqual({
       name: "command",
       ok: true,
       value: {
@@ -64,32 +69,32 @@ describe("exec.run", () => {
   });
 
   it("runs just these, and gives what came of it", async () => {
-    const held = world({}, { output: "restarted\n" });
+    const held = createFixture({}, { output: "restarted\n" });
     expect(await bind(held).perform(well())).toEqual({ exit_code: 0, output: "restarted\n", cut: false });
     expect(held.ran).toEqual([["/usr/bin/ssh", "https://vault-2.example:8200", "restart now", "vault-2", "prod"]]);
   });
 
   it("works while nobody leads and every node is down", async () => {
     const down = createFakeCluster(["unreachable", "unreachable", "unreachable"]);
-    expect(await bind(world()).broken(down)).toEqual([]);
-    expect(await bind(world()).perform(down)).toMatchObject({ exit_code: 0 });
+    expect(await bind(createFixture()).broken(down)).toEqual([]);
+    expect(await bind(createFixture()).perform(down)).toMatchObject({ exit_code: 0 });
   });
 
   it("is refused for a program that is not there", async () => {
-    expect(await bind(world({}, {}, false)).broken(well())).toEqual(["program"]);
+    expect(await bind(createFixture({}, {}, false)).broken(well())).toEqual(["program"]);
   });
 
-  const refused: readonly { name: string; held: World; input: { name?: string; node?: string }; says: string }[] = [
+  const refused: readonly { name: string; held: Fixture; input: { name?: string; node?: string }; says: string }[] = [
     {
       name: "a name that is not configured",
-      held: world(),
+      held: createFixture(),
       input: { name: "restart-vaul" },
       says: 'did you mean "restart-vault"?',
     },
-    { name: "no node where one is meant", held: world(), input: {}, says: "name one in the step's `with`" },
+    { name: "no node where one is meant", held: createFixture(), input: {}, says: "name one in the step's `with`" },
     {
       name: "a node where none is meant",
-      held: world({ argv: ["/bin/true"], verify: undefined }),
+      held: createFixture({ argv: ["/bin/true"], verify: undefined }),
       input: { node: "vault-2" },
       says: "it takes no node",
     },
@@ -107,7 +112,7 @@ describe("exec.run", () => {
     const fake = well();
     const odd = { ...fake.cluster.node("vault-2"), name: "-oProxyCommand=x" };
     Object.assign(fake.cluster, { node: () => odd });
-    const held = world();
+    const held = createFixture();
     expect(await settle(bind(held).perform(fake))).toMatchObject({ message: expect.stringContaining("as an option") });
     expect(held.ran).toEqual([]);
   });
@@ -140,7 +145,7 @@ describe("exec.run", () => {
       says: "timed out and was stopped; check",
     },
   ])("does not say that nothing was done when $name ended it", async ({ ends: exit, reason, says }) => {
-    expect(await settle(bind(world({}, exit)).perform(well()))).toMatchObject({
+    expect(await settle(bind(createFixture({}, exit)).perform(well()))).toMatchObject({
       reason,
       retryable: false,
       message: expect.stringContaining(says),
@@ -154,13 +159,13 @@ describe("exec.run", () => {
     { name: "0, but too late", ends: { exitCode: 0, timedOut: true }, verdict: "unknown" },
     { name: "a signal", ends: { exitCode: -1, endedBy: "SIGKILL" }, verdict: "unknown" },
   ])("has its effect decided by the exit code of verify: $name", async ({ ends: exit, verdict }) => {
-    const held = world({}, exit);
+    const held = createFixture({}, exit);
     expect(await bind(held).probe(well())).toMatchObject({ verdict });
     expect(held.ran).toEqual([["/usr/bin/is-up", "vault-2"]]);
   });
 
   it("leaves it to people when nothing verifies its effect", async () => {
-    const held = world({ verify: undefined });
+    const held = createFixture({ verify: undefined });
     expect(await bind(held).probe(well())).toEqual({
       verdict: "unknown",
       evidence: "restart-vault has no `verify`: check whether it took effect",
@@ -169,7 +174,7 @@ describe("exec.run", () => {
   });
 
   it("starts nothing once the run has withdrawn the call; the probe needs no permission", async () => {
-    const held = world();
+    const held = createFixture();
     const services = guardServices(held.services, async () => await Promise.reject(new Error("the run was ended")));
     await expect(bind({ ...held, services }).perform(well())).rejects.toThrow("the run was ended");
     expect(held.ran).toEqual([]);

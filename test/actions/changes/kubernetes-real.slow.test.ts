@@ -5,17 +5,17 @@ import { systemClock } from "../../../src/app/system.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { renderPolicy } from "../../../src/lib/vault-policy.ts";
 import { createVaultCluster } from "../../../src/vault/create-cluster.ts";
-import { startRealWorld, type RealWorld } from "../../kubernetes/real-world.ts";
+import { startRealFixture, type RealFixture } from "../../kubernetes/real-fixture.ts";
 import { describeWith } from "../../support/real.ts";
 
 describeWith(["kube-apiserver", "etcd", "vault", "openssl"], "Kubernetes' checks and actions on real pods", () => {
-  let world: RealWorld;
+  let fixture: RealFixture;
   let context: ActionContext;
   let standby: string;
 
   beforeAll(async () => {
-    world = await startRealWorld("vault");
-    const { cluster: servers, workload } = world;
+    fixture = await startRealFixture("vault");
+    const { cluster: servers, workload } = fixture;
     const TOKEN = await servers.createToken(renderPolicy(named(actions, "restart-pod").policy));
     const nodes = servers.nodes.map(({ name, address }) => ({ name, address }));
     const cluster = createVaultCluster(
@@ -34,7 +34,7 @@ describeWith(["kube-apiserver", "etcd", "vault", "openssl"], "Kubernetes' checks
 
   afterAll(async () => {
     await context.cluster.close();
-    await world[Symbol.asyncDispose]();
+    await fixture[Symbol.asyncDispose]();
   });
 
   const read = async (name: string, input: Values = {}) => await named(checks, name).read(context, input);
@@ -67,7 +67,7 @@ describeWith(["kube-apiserver", "etcd", "vault", "openssl"], "Kubernetes' checks
       found: true,
       ready: true,
       restarts: 0,
-      image: world.pods.firstImage,
+      image: fixture.pods.firstImage,
     });
     expect(await read("host", node)).toMatchObject({ known: true, ready: true, troubles: [] });
     expect(await read("disruption-budget", node)).toMatchObject({ allows: true, names: ["vault"] });
@@ -93,16 +93,16 @@ describeWith(["kube-apiserver", "etcd", "vault", "openssl"], "Kubernetes' checks
 
   it("pause a rollout, refuse to resume it or to restart into another image, and resume it", async () => {
     await carryOut("pause-rollout");
-    await world.pods.setImage("hashicorp/vault:99.0.0");
+    await fixture.pods.setImage("hashicorp/vault:99.0.0");
     expect(await read("stateful-set")).toMatchObject({ paused: true, tag: "99.0.0", outdated_names: { length: 3 } });
     expect(await broken("resume-rollout")).toEqual([expect.stringContaining("finish the upgrade first")]);
     expect(await broken("restart-pod", await podOf(standby))).toContainEqual(expect.stringContaining("is an upgrade"));
-    await world.pods.setImage(world.pods.firstImage);
+    await fixture.pods.setImage(fixture.pods.firstImage);
     await carryOut("resume-rollout");
   });
 
   it("restart a standby, and then neither a second node nor the same pod again", async () => {
-    const leader = await podOf((await world.cluster.activeNode()).name);
+    const leader = await podOf((await fixture.cluster.activeNode()).name);
     expect(await broken("restart-pod", leader)).toContainEqual(expect.stringContaining("restarts only a standby"));
     const pod = await podOf(standby);
     await carryOut("restart-pod", pod);
@@ -118,9 +118,9 @@ describeWith(["kube-apiserver", "etcd", "vault", "openssl"], "Kubernetes' checks
 
   it("report a killed server, and a host under pressure", async () => {
     const node = { node: standby };
-    await waitFor("its server", async () => world.cluster.node(standby).pid);
-    await world.pods.hold(standby, "until a new claim");
-    await world.pods.setHostConditions(standby, { DiskPressure: "True" });
+    await waitFor("its server", async () => fixture.cluster.node(standby).pid);
+    await fixture.pods.hold(standby, "until a new claim");
+    await fixture.pods.setHostConditions(standby, { DiskPressure: "True" });
     await readUntil("pod", node, { ready: false, last_exit: expect.stringContaining("code 137") });
     await readUntil("events", node, { reasons: expect.arrayContaining(["BackOff"]) });
     expect(await read("logs", { ...node, previous: true })).toMatchObject({ found: true });
@@ -131,7 +131,7 @@ describeWith(["kube-apiserver", "etcd", "vault", "openssl"], "Kubernetes' checks
     const claim = { node: standby, uid: (await read("volumes", { node: standby }))["data_uid"] ?? "" };
     expect(await broken("delete-volume", claim)).toEqual([`${standby} is a member of raft: remove it first`]);
     await expect(named(actions, "delete-volume").perform(context, claim)).rejects.toMatchObject({ reason: "refused" });
-    const { cluster } = world;
+    const { cluster } = fixture;
     await cluster.call(await cluster.activeNode(), "POST", "sys/storage/raft/remove-peer", { server_id: standby });
     await carryOut("delete-volume", claim);
     await carryOut("restart-pod", await podOf(standby));
@@ -146,7 +146,7 @@ describeWith(["kube-apiserver", "etcd", "vault", "openssl"], "Kubernetes' checks
     expect(await broken("scale-to-zero")).toEqual([expect.stringContaining("stop self-healing first")]);
     await carryOut("stop-self-healing");
     await carryOut("scale-to-zero");
-    expect(world.cluster.nodes.map(({ pid }) => pid)).toEqual([undefined, undefined, undefined]);
+    expect(fixture.cluster.nodes.map(({ pid }) => pid)).toEqual([undefined, undefined, undefined]);
     expect(await broken("restore-self-healing")).toEqual([expect.stringContaining("scale it up first")]);
     expect(await broken("scale-up", { replicas: 1 })).toEqual([expect.stringContaining("an election needs 2")]);
     await carryOut("scale-up", { replicas: 3 });

@@ -230,8 +230,8 @@ describe("kubernetes.stop-self-healing", () => {
 const ALL = [...checks.values(), ...actions.values()].filter(({ name }) => name.startsWith("kubernetes."));
 const ACTIONS = ALL.filter((each) => each.kind === "action");
 
-/** A world in which this one has something to do. */
-function worldFor({ name }: Check | Action, given: FakeKubernetes = {}) {
+/** A fixture in which this check or action has something to do. */
+function fixtureFor({ name }: Check | Action, given: FakeKubernetes = {}) {
   const isPaused = name.endsWith("resume-rollout");
   const kubernetes = createFakeKubernetes({ strategy: isPaused ? "OnDelete" : "RollingUpdate", isPaused, ...given });
   const { state, workload } = kubernetes;
@@ -265,7 +265,7 @@ describe.each(ALL)("$name", (subject) => {
     const healers = (["get", "patch"] as const).map((verb) => ({ on: "self-healers", verb }) as const);
     const missed = [];
     for (const grant of grantsFor([...Object.values(PERMISSIONS), ...healers], settings)) {
-      const { context } = worldFor(subject, { denied: [`${grant.verb} ${grant.resource}`] });
+      const { context } = fixtureFor(subject, { denied: [`${grant.verb} ${grant.resource}`] });
       if ((await textOf(subject, context)).includes(`\`${grant.verb}\` of \`${grant.resource}\``)) missed.push(grant);
     }
     expect(new Set(missed)).toEqual(new Set(grantsFor(subject.kubernetes ?? [], settings)));
@@ -276,7 +276,7 @@ describe.each(ACTIONS)("$name", (action) => {
   const input = exampleOf(action);
 
   it("changes something in its call, and nothing in its preconditions and its probe", async () => {
-    const { context, now } = worldFor(action);
+    const { context, now } = fixtureFor(action);
     const before = now();
     expect((await action.preconditions(context, input)).filter(({ ok }) => !ok)).toEqual([]);
     expect(await action.probe(context, input, { at: 0 })).toMatchObject({ verdict: "not-done" });
@@ -286,7 +286,7 @@ describe.each(ACTIONS)("$name", (action) => {
   });
 
   it("changes nothing with readOnly, whatever the Role permits", async () => {
-    const { context, now } = worldFor(action, { settings: { readOnly: true } });
+    const { context, now } = fixtureFor(action, { settings: { readOnly: true } });
     const before = now();
     expect(await action.preconditions(context, input)).toContainEqual(
       expect.objectContaining({ name: "permitted", ok: false }),
@@ -296,7 +296,7 @@ describe.each(ACTIONS)("$name", (action) => {
   });
 
   it("changes nothing if the run does not want the call any more", async () => {
-    const { context, now } = worldFor(action);
+    const { context, now } = fixtureFor(action);
     const before = now();
     const services = guardServices(context.services, async () => await Promise.reject(new Error("aborted meanwhile")));
     await expect(action.perform({ ...context, services }, input)).rejects.toThrow("aborted meanwhile");

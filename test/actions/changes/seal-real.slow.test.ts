@@ -4,7 +4,7 @@ import type { OpenBaoCluster, OpenBaoNode } from "../../../src/demo/openbao/open
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { openBaoForTest, type TestClusterOptions } from "../../support/openbao.ts";
 import { describeWith } from "../../support/real.ts";
-import { broken, createRealWorld, textOf, type RealWorld } from "../real-world.ts";
+import { broken, createRealFixture, textOf, type RealFixture } from "../real-fixture.ts";
 
 const SEAL = { method: "PUT", path: /sys\/seal$/u, answer: "204" } as const;
 
@@ -20,30 +20,30 @@ describeWith(["openbao", "openssl"], "sealing on a real OpenBao cluster", () => 
     cleanup.add(async () => await server[Symbol.asyncDispose]());
     return server;
   };
-  const worldOf = async (server: OpenBaoCluster): Promise<RealWorld> => {
-    const world = await createRealWorld(server);
-    cleanup.add(async () => await world[Symbol.asyncDispose]());
-    return world;
+  const createFixture = async (server: OpenBaoCluster): Promise<RealFixture> => {
+    const fixture = await createRealFixture(server);
+    cleanup.add(async () => await fixture[Symbol.asyncDispose]());
+    return fixture;
   };
 
   it("vault.seal-node seals one standby and then the leader, and says what is left", async () => {
     const server = await start();
-    const world = await worldOf(server);
+    const fixture = await createFixture(server);
     const leader = await server.activeNode();
     const standby = another(server, leader);
 
-    const seal = await world.act("vault.seal-node", { node: standby.name });
+    const seal = await fixture.act("vault.seal-node", { node: standby.name });
     const facts = await seal.preconditions();
     expect(broken(facts)).toEqual([]);
     expect(textOf(facts, "left")).toContain("2 healthy, 2 needed: the others keep serving every secret");
     expect(textOf(facts, "unseal")).toContain("2 of 3 key holders");
-    await world.whileLying(SEAL, async () => void (await seal.perform()));
+    await fixture.whileLying(SEAL, async () => void (await seal.perform()));
     expect(await seal.probe()).toMatchObject({ verdict: "not-done" });
     await seal.perform();
     expect(await seal.probe()).toEqual({ verdict: "done", evidence: `${standby.name} says that it is sealed` });
     expect(await sealedOf(server, standby)).toBe(true);
 
-    const last = await world.act("vault.seal-node", { node: leader.name });
+    const last = await fixture.act("vault.seal-node", { node: leader.name });
     await waitFor("autopilot know of the seal", async () =>
       textOf(await last.preconditions(), "left").includes("THE CLUSTER STOPS SERVING") ? true : undefined,
     );
@@ -53,14 +53,14 @@ describeWith(["openbao", "openssl"], "sealing on a real OpenBao cluster", () => 
 
   it("vault.seal-cluster seals every node of a Shamir cluster, and names each", async () => {
     const server = await start();
-    await sealsAll(server, await worldOf(server));
+    await sealsAll(server, await createFixture(server));
   });
 
   it("vault.seal-cluster seals every node of a cluster that unseals itself, and sees a restart open one again", async () => {
     const kms = await start({ nodes: 1, clusterName: "kms", namePrefix: "kms" });
     const server = await start({ seal: { type: "transit", from: kms } });
-    const world = await worldOf(server);
-    const seal = await sealsAll(server, world);
+    const fixture = await createFixture(server);
+    const seal = await sealsAll(server, fixture);
 
     const [first] = server.nodes;
     await first?.kill();
@@ -80,14 +80,14 @@ describeWith(["openbao", "openssl"], "sealing on a real OpenBao cluster", () => 
     });
   });
 
-  const sealsAll = async (server: OpenBaoCluster, world: RealWorld) => {
-    const seal = await world.act("vault.seal-cluster", { cluster: "prod" });
+  const sealsAll = async (server: OpenBaoCluster, fixture: RealFixture) => {
+    const seal = await fixture.act("vault.seal-cluster", { cluster: "prod" });
     const facts = await seal.preconditions();
     expect(broken(facts)).toEqual([]);
     expect(textOf(facts, "stops")).toBe(
       "3 voters, 2 needed to serve; every voter can be reached; quorum is lost: the cluster stops.",
     );
-    await world.whileLying(SEAL, async () => {
+    await fixture.whileLying(SEAL, async () => {
       expect(await seal.perform()).toMatchObject({ not_sealed: [] });
     });
     expect(await seal.probe()).toMatchObject({ verdict: "not-done" });

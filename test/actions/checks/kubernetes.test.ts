@@ -12,8 +12,8 @@ const NOW = 7_200_000;
 async function read(name: string, input: Values, given: FakeKubernetes = {}, services: ActionServices = {}) {
   const { workload } = createFakeKubernetes(given);
   const context = contextOf(createFakeCluster(["active", "standby", "standby"]));
-  const world = { ...context, clock: { now: () => NOW }, services: { workload: () => workload, ...services } };
-  return await checks.get(`kubernetes.${name}`)?.read(world, input);
+  const fixture = { ...context, clock: { now: () => NOW }, services: { workload: () => workload, ...services } };
+  return await checks.get(`kubernetes.${name}`)?.read(fixture, input);
 }
 
 describe("kubernetes.access", () => {

@@ -34,7 +34,7 @@ function keysByPath(leases: Leases): ReadonlyMap<string, ReadonlySet<string>> {
   return keys;
 }
 
-function worldOf(leases: Leases, { listMs = 1, total = sum(leases), fails = {} }: Options = {}) {
+function createFixture(leases: Leases, { listMs = 1, total = sum(leases), fails = {} }: Options = {}) {
   let now = 0;
   const listings = keysByPath(leases);
   const keysAt = (path: string): readonly string[] => {
@@ -79,7 +79,7 @@ const RELEASED_POLICY = { "sys/leases/lookup/": "denied", "sys/namespaces": "den
 
 describe("the lease search", () => {
   it("names the largest prefixes first", async () => {
-    expect(await worldOf(FEW).check()).toMatchObject({
+    expect(await createFixture(FEW).check()).toMatchObject({
       prefix: "database/creds/batch/",
       leases: 40,
       more: false,
@@ -97,7 +97,7 @@ describe("the lease search", () => {
   });
 
   it("finds none where nothing was lent", async () => {
-    expect(await worldOf({ "database/creds/web/": 0 }).check()).toMatchObject({
+    expect(await createFixture({ "database/creds/web/": 0 }).check()).toMatchObject({
       prefix: "",
       culprits: [],
       complete: true,
@@ -112,18 +112,18 @@ describe("the lease search", () => {
     { name: "namespaces", others: many(300, "ns#/auth/token/create/", 2), fails: {}, lists: 1203 },
     { name: "roles", others: many(300, "z/creds/r#/", 1), fails: {}, lists: 303 },
   ])("finds the largest prefix among 300 $name", async ({ others, fails, lists }) => {
-    const found = await worldOf({ ...others, "z/creds/big/": 900 }, { fails }).check();
+    const found = await createFixture({ ...others, "z/creds/big/": 900 }, { fails }).check();
     expect(found).toMatchObject({ prefix: "z/creds/big/", leases: 900, complete: true, lists });
   });
 
   it("counts 12 000 users with one login each without listing them", async () => {
-    const { check, walk } = worldOf({ ...USERS, "auth/token/create/": 8000 });
+    const { check, walk } = createFixture({ ...USERS, "auth/token/create/": 8000 });
     expect(await check()).toMatchObject({ prefix: "auth/userpass/login/", leases: 12_000, complete: true, lists: 4 });
     expect(await walk()).toMatchObject({ requests: 4, unseen: 0, shortfall: undefined });
   });
 
   it("says how many leases hide among users that are too many to list", async () => {
-    const { check, walk } = worldOf({ ...USERS, "auth/userpass/login/z/": 5001 });
+    const { check, walk } = createFixture({ ...USERS, "auth/userpass/login/z/": 5001 });
     expect(await check()).toMatchObject({ more: true, ended: "lists", gap: expect.stringContaining("5000 of 17001") });
     expect(await walk()).toMatchObject({ requests: 502, unseen: 5000, shortfall: "max-requests" });
   });
@@ -133,20 +133,23 @@ describe("the lease search", () => {
     { fails: { ...RELEASED_POLICY, "sys/metrics": "disabled" }, ended: "namespaces" },
     { fails: { "ns/sys/mounts": "denied" }, ended: "namespaces" },
   ] as const)("proposes no trifle and is not complete with $fails", async ({ fails, ended }) => {
-    const { check, walk } = worldOf({ "auth/token/create/": 1, "ns/auth/approle/login/": 300 }, { fails });
+    const { check, walk } = createFixture({ "auth/token/create/": 1, "ns/auth/approle/login/": 300 }, { fails });
     expect(await check()).toMatchObject({ counted: 1, significant: false, complete: false, ended });
     expect((await walk()).shortfall).toBe(ended);
   });
 
   it("proposes nothing if the leases are spread evenly", async () => {
-    expect(await worldOf(many(25, "m#/creds/a/", 9)).check()).toMatchObject({ complete: true, significant: false });
+    expect(await createFixture(many(25, "m#/creds/a/", 9)).check()).toMatchObject({
+      complete: true,
+      significant: false,
+    });
   });
 
   it.each([
     { prefix: "database/creds/batch/", significant: true },
     { prefix: "database/", significant: false },
   ])("begins with $prefix if that cannot be listed in time", async ({ prefix, significant }) => {
-    const found = await worldOf(FEW, { fails: { [`sys/leases/lookup/${prefix}`]: "timeout" } }).check();
+    const found = await createFixture(FEW, { fails: { [`sys/leases/lookup/${prefix}`]: "timeout" } }).check();
     expect(found).toMatchObject({ prefix, leases: 0, more: true, ended: "slow", significant });
   });
 
@@ -155,14 +158,14 @@ describe("the lease search", () => {
     { mounts: 10, listMs: 500, ended: "time", lists: 10 },
     { mounts: 10, listMs: 1000, ended: "slow", lists: 1 },
   ])("stops at its limit of $ended", async ({ mounts, listMs, ...expected }) => {
-    expect(await worldOf(many(mounts, "m#/creds/a/", 1), { listMs }).check()).toMatchObject({
+    expect(await createFixture(many(mounts, "m#/creds/a/", 1), { listMs }).check()).toMatchObject({
       ...expected,
       complete: false,
     });
   });
 
   it("fails when a list of its own namespace is denied", async () => {
-    const { check } = worldOf(FEW, { fails: { "sys/leases/lookup/database/": "denied" } });
+    const { check } = createFixture(FEW, { fails: { "sys/leases/lookup/database/": "denied" } });
     await expect(check()).rejects.toMatchObject({ reason: "denied" });
   });
 
@@ -178,7 +181,7 @@ describe("the lease search", () => {
     const agrees = fc.asyncProperty(
       fc.dictionary(prefix, fc.nat(20), { maxKeys: 150, size: "max" }),
       async (leases) => {
-        const { check, walk } = worldOf(leases);
+        const { check, walk } = createFixture(leases);
         expect(await check()).toMatchObject({
           counted: sum(leases),
           leases: Math.max(0, ...Object.values(leases)),

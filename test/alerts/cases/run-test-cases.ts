@@ -20,10 +20,10 @@ export function runTestCases(
   setup: Setup | MakeSetup = {},
 ): void {
   describe(`the real stack with ${PRODUCTS[product]} sees`, () => {
-    let world: TroubledWorld | undefined;
+    let fixture: TroubledWorld | undefined;
     const end = async (): Promise<void> => {
-      const ending = world;
-      world = undefined;
+      const ending = fixture;
+      fixture = undefined;
       await ending?.[Symbol.asyncDispose]();
     };
     afterAll(end);
@@ -32,7 +32,7 @@ export function runTestCases(
       "%s fire and resolve: %s",
       async (_alert, _how, testCase) => {
         try {
-          await play((world ??= await startWorld(product, setup)), testCase);
+          await play((fixture ??= await startFixture(product, setup)), testCase);
         } catch (error) {
           await end();
           throw error;
@@ -43,47 +43,49 @@ export function runTestCases(
   });
 }
 
-async function startWorld(product: ServerProduct, setup: Setup | MakeSetup): Promise<TroubledWorld> {
+async function startFixture(product: ServerProduct, setup: Setup | MakeSetup): Promise<TroubledWorld> {
   await using resources = new AsyncDisposableStack();
   const { cluster, ...options } = typeof setup === "function" ? await setup((held) => resources.use(held)) : setup;
-  const world = resources.use(
+  const fixture = resources.use(
     await startTroubledWorld({ product, nodes: 3, tls: false, ...cluster }, { speed: TEST_CASE_SPEED }, options),
   );
   const held = resources.move();
-  return { ...world, [Symbol.asyncDispose]: async () => await held.disposeAsync() };
+  return { ...fixture, [Symbol.asyncDispose]: async () => await held.disposeAsync() };
 }
 
-async function play(world: TroubledWorld, testCase: AlertTestCase): Promise<void> {
+async function play(fixture: TroubledWorld, testCase: AlertTestCase): Promise<void> {
   const { alert, thresholds = {}, for: wait } = testCase;
-  await world.tune({
+  await fixture.tune({
     speed: TEST_CASE_SPEED,
     thresholds,
     alerts: wait === undefined ? {} : { [alert]: { for: wait } },
   });
   const watch = async (): Promise<TroubledWorld["prometheus"]> => {
-    await seeQuiet(world, testCase);
-    return world.prometheus;
+    await seeQuiet(fixture, testCase);
+    return fixture.prometheus;
   };
   if (testCase.watchesItself !== true) await watch();
 
-  const pagedBefore = world.alertmanager.paged().length;
-  const heal = await testCase.provoke({ ...world, watch });
-  await world.beginScrapes();
-  const fired = await seeFiring(world, testCase);
+  const pagedBefore = fixture.alertmanager.paged().length;
+  const heal = await testCase.provoke({ ...fixture, watch });
+  await fixture.beginScrapes();
+  const fired = await seeFiring(fixture, testCase);
   const seeEnd =
-    "runbook" in fired.labels ? await seeCard(world, testCase, fired) : await seePaged(world, testCase, pagedBefore);
+    "runbook" in fired.labels
+      ? await seeCard(fixture, testCase, fired)
+      : await seePaged(fixture, testCase, pagedBefore);
 
   await heal();
-  await world.prometheus.waitForAlert(alert, "inactive", testCase.patienceMs ?? PATIENCE_MS);
+  await fixture.prometheus.waitForAlert(alert, "inactive", testCase.patienceMs ?? PATIENCE_MS);
   await seeEnd();
   // Only now, because the trouble may have been that sealwatch was down.
   expect(await statusOf(fired.annotations["runbook_url"])).toBe(200);
 }
 
 /** Three scrapes in a row, so that the rule has seen the healthy cluster, and its rates have their samples. */
-async function seeQuiet(world: TroubledWorld, { alert, patienceMs = PATIENCE_MS }: AlertTestCase): Promise<void> {
-  const { prometheus } = world;
-  await world.beginScrapes();
+async function seeQuiet(fixture: TroubledWorld, { alert, patienceMs = PATIENCE_MS }: AlertTestCase): Promise<void> {
+  const { prometheus } = fixture;
+  await fixture.beginScrapes();
   await waitForSeries(prometheus, "sealwatch_cluster_active_nodes == 1");
   const scrapes = new Set<number>();
   const isQuiet = async (): Promise<true | undefined> => {
@@ -111,26 +113,26 @@ async function seeFiring({ prometheus }: TroubledWorld, testCase: AlertTestCase)
 /** Waits until the end of the alert has arrived where its beginning did. */
 type SeeEnd = () => Promise<unknown>;
 
-async function seeCard(world: TroubledWorld, testCase: AlertTestCase, { labels }: PrometheusAlert): Promise<SeeEnd> {
+async function seeCard(fixture: TroubledWorld, testCase: AlertTestCase, { labels }: PrometheusAlert): Promise<SeeEnd> {
   const { vault_node: node } = labels;
   const { alert, inputs = node === undefined ? {} : { node } } = testCase;
   const title = `"text":"${alert}"`;
   const cardThat = async (state: string, ts?: string) =>
-    await arrival(world, alert, `the card "${state}: ${alert}"`, () =>
-      world.slack
+    await arrival(fixture, alert, `the card "${state}: ${alert}"`, () =>
+      fixture.slack
         .messages()
         .findLast((message) => message.ts === (ts ?? message.ts) && holds(message, title, `*${state}*`)),
     );
   const card = await cardThat("Firing");
-  const { runbook } = await openAndRead(world, [title], inputs);
+  const { runbook } = await openAndRead(fixture, [title], inputs);
   expect(runbook).toBe(labels["runbook"]);
   return async () => await cardThat("Resolved", card.ts);
 }
 
-async function seePaged(world: TroubledWorld, { alert }: AlertTestCase, from: number): Promise<SeeEnd> {
+async function seePaged(fixture: TroubledWorld, { alert }: AlertTestCase, from: number): Promise<SeeEnd> {
   const lastThat = async (wanted: string) =>
-    await arrival(world, alert, `${alert} ${wanted} at a receiver`, () => {
-      const last = world.alertmanager
+    await arrival(fixture, alert, `${alert} ${wanted} at a receiver`, () => {
+      const last = fixture.alertmanager
         .paged()
         .slice(from)
         .findLast(({ labels }) => labels["alertname"] === alert);
@@ -141,11 +143,11 @@ async function seePaged(world: TroubledWorld, { alert }: AlertTestCase, from: nu
 }
 
 /** Waits for what Alertmanager sends. The error lists its alerts, because the usual cause is an inhibition. */
-async function arrival<T>(world: TroubledWorld, alert: string, what: string, find: () => T | undefined): Promise<T> {
+async function arrival<T>(fixture: TroubledWorld, alert: string, what: string, find: () => T | undefined): Promise<T> {
   try {
     return await waitFor(what, async () => find(), { timeoutMs: 90_000, everyMs: 200 });
   } catch (error) {
-    const held = (await world.alertmanager.alerts()).map(
+    const held = (await fixture.alertmanager.alerts()).map(
       ({ labels, status }) => `${labels["alertname"]} ${status.state}`,
     );
     throw new Error(`cannot see ${what}; is ${alert} inhibited? Alertmanager has [${held.join()}]`, { cause: error });

@@ -1,5 +1,5 @@
 import type { TestClusterOptions } from "../../support/openbao.ts";
-import type { TroubledWorld, WorldOptions } from "../../troubles/troubled-world.ts";
+import type { TroubledWorld, IncidentFixtureOptions } from "../../troubles/troubled-world.ts";
 
 /**
  * A test case provokes one alert on the real stack, and resolves it. `availability.slow.test.ts` has examples.
@@ -41,7 +41,7 @@ export type AlertTestEnvironment = TroubledWorld & {
 };
 
 /** The setup of the test cases: sealwatch's configuration (`config`, `entry`, `addresses`), and the cluster. */
-export type Setup = WorldOptions & {
+export type Setup = IncidentFixtureOptions & {
   /** Default: three nodes without TLS. One node starts faster. */
   readonly cluster?: Partial<TestClusterOptions>;
 };

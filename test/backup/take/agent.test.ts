@@ -19,7 +19,7 @@ async function* stalling(signal: AbortSignal): AsyncGenerator<Uint8Array> {
   throw failure("aborted", "the caller gave up");
 }
 
-function world() {
+function createFixture() {
   const [time, bucket, { source, node }, { logger, lines }] = [
     createManualTime(),
     createBucket(),
@@ -74,7 +74,7 @@ const samplesOf = (agent: SnapshotAgent) =>
 
 describe("the snapshot agent", () => {
   it("takes a snapshot at once and at the start of each period, and reports that in its metrics", async () => {
-    await using on = world();
+    await using on = createFixture();
     const agent = on.start();
     expect(samplesOf(agent).join()).not.toContain("last_attempt");
     await on.untilTurns(1);
@@ -99,7 +99,7 @@ describe("the snapshot agent", () => {
   });
 
   it("leaves the snapshot to the replica with the lock, and counts no attempt of its own", async () => {
-    await using on = world();
+    await using on = createFixture();
     const [, second] = [on.start(), on.start()];
     await on.untilTurns(1);
     await on.time.advance(5000);
@@ -108,7 +108,7 @@ describe("the snapshot agent", () => {
   });
 
   it("does not call the node for a second destination while the first is written", async () => {
-    await using on = world();
+    await using on = createFixture();
     on.node.body = stalling;
     on.start();
     on.start({ destination: "nfs", storage: createBucket().storage });
@@ -117,7 +117,7 @@ describe("the snapshot agent", () => {
   });
 
   it("tries again with a pause that doubles up to half an hour", async () => {
-    await using on = world();
+    await using on = createFixture();
     const times: number[] = [];
     on.faults.before = () => {
       times.push((on.time.clock.now() - T0) / 1000);
@@ -136,7 +136,7 @@ describe("the snapshot agent", () => {
   });
 
   it("stops reporting a failure that another replica has made up for", async () => {
-    await using on = world();
+    await using on = createFixture();
     on.faults.before = async () => await Promise.reject(failure("unreachable", "cannot list it"));
     const first = on.start();
     await on.untilTurns(1);
@@ -149,7 +149,7 @@ describe("the snapshot agent", () => {
   });
 
   it("aborts a stream that stalls, and names the node", async () => {
-    await using on = world();
+    await using on = createFixture();
     on.node.body = stalling;
     const agent = on.start();
     await on.untilAsked();
@@ -162,7 +162,7 @@ describe("the snapshot agent", () => {
   });
 
   it("gives up on a disk that hangs, frees the lock, and sends no second call after the first", async () => {
-    await using on = world();
+    await using on = createFixture();
     let calls = 0;
     on.faults.before = async () => await new Promise(() => void calls++);
     const agent = on.start();
@@ -174,7 +174,7 @@ describe("the snapshot agent", () => {
   });
 
   it("breaks the upload off when another replica has taken the lock", async () => {
-    await using on = world();
+    await using on = createFixture();
     on.node.body = stalling;
     on.start();
     await on.untilAsked();
@@ -185,7 +185,7 @@ describe("the snapshot agent", () => {
   });
 
   it("waits five minutes for a store that is away, then takes the snapshot and removes nothing", async () => {
-    await using on = world();
+    await using on = createFixture();
     on.start({
       lock: { ...on.lock, acquire: async () => await Promise.reject(failure("unreachable", "no database")) },
     });
@@ -199,7 +199,7 @@ describe("the snapshot agent", () => {
   });
 
   it("stops in mid-stream without a trace, a failure or a timer", async () => {
-    await using on = world();
+    await using on = createFixture();
     on.node.body = stalling;
     const agent = on.start();
     await on.untilAsked();

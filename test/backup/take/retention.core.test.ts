@@ -17,7 +17,7 @@ const DAMAGE = {
 };
 
 /** Destinations that share one bucket. A turn gives its error, or undefined. */
-function world(...destinations: Rules[]) {
+function createFixture(...destinations: Rules[]) {
   const [bucket, { source, node }, { logger, lines }] = [createBucket(), createSource(), createLog()];
   const parts = new Map(destinations.map(({ destination }) => [destination, jobIn(bucket.storage)]));
   const siblings = async () => destinations.map((each) => ({ ...each, isHere: true }));
@@ -58,7 +58,7 @@ describe("retention (P16)", () => {
   it.each(Object.entries(DAMAGE))(
     "keeps the intact snapshots and the pointer while each new one is %s",
     async (_how, damage) => {
-      const { turn, inherit, faults, snapshots, objects, node } = world(HOURLY);
+      const { turn, inherit, faults, snapshots, objects, node } = createFixture(HOURLY);
       const intact = await inherit(before(3, HOUR));
       faults.stored = damage;
 
@@ -75,7 +75,7 @@ describe("retention (P16)", () => {
   );
 
   it("notices on a disk a snapshot that was intact only in the cache", async () => {
-    const { turn, inherit, snapshots, objects, storage } = world(HOURLY);
+    const { turn, inherit, snapshots, objects, storage } = createFixture(HOURLY);
     const intact = await inherit(before(2, HOUR));
     for (const hour of [0, 1, 2, 3]) {
       await turn({ ...HOURLY, readBack: () => ({ ...jobIn(storage).readBack(), readsTwice: true }) }, hour * HOUR);
@@ -90,7 +90,7 @@ describe("retention (P16)", () => {
       it.each(["directory", "bucket"])(
         "keeps an intact snapshot in a %s that damages each after its read",
         async (kind) => {
-          const { turn, inherit, snapshots, objects, storage } = world(HOURLY);
+          const { turn, inherit, snapshots, objects, storage } = createFixture(HOURLY);
           const readBack = () => ({ ...jobIn(storage).readBack(), readsTwice: kind === "directory" });
           const rules = { ...HOURLY, everyMs: 2 * DAY, keep, readBack };
           const [, intact] = await inherit(before(2, 2 * DAY));
@@ -110,7 +110,7 @@ describe("retention (P16)", () => {
   it.each([{ last: 10 }, { days: 90 }, { daily: 10 }, undefined])(
     "leaves older files to a daily rule of %j",
     async (keep) => {
-      const { turn, inherit, snapshots } = world(HOURLY, { ...DAILY, keep });
+      const { turn, inherit, snapshots } = createFixture(HOURLY, { ...DAILY, keep });
       const inherited = await inherit([...before(10, DAY), ...before(3, HOUR)]);
       for (const hour of [0, 1, 2, 3, 4]) await turn(HOURLY, hour * HOUR);
       expect(snapshots().slice(0, 9)).toEqual(inherited.slice(0, 9));
@@ -119,7 +119,7 @@ describe("retention (P16)", () => {
   );
 
   it("takes a snapshot for each destination in the same second, and drops older files once both rules do", async () => {
-    const { turn, inherit, snapshots } = world(HOURLY, DAILY);
+    const { turn, inherit, snapshots } = createFixture(HOURLY, DAILY);
     await inherit(before(4, DAY));
     for (let day = 0; day < 11; day++)
       for (const each of [HOURLY, DAILY]) expect(await turn(each, day * DAY)).toBeUndefined();
@@ -127,7 +127,7 @@ describe("retention (P16)", () => {
   });
 
   it("keeps older files in a folder that an unknown destination writes to, and what is dated in the future", async () => {
-    const { turn, inherit, snapshots } = world(HOURLY);
+    const { turn, inherit, snapshots } = createFixture(HOURLY);
     await inherit(before(5, DAY));
     await turn({ ...DAILY, keep: undefined }, 0);
     for (const at of [400 * DAY, HOUR, 2 * HOUR, 3 * HOUR, 4 * HOUR]) await turn(HOURLY, at);
@@ -138,14 +138,14 @@ describe("retention (P16)", () => {
     ["verification is off", undefined],
     ["exceed the budget", 100],
   ])("takes snapshots, removes none and says: %s", async (why, budget) => {
-    const { turn, snapshots, storage, lines } = world(HOURLY);
+    const { turn, snapshots, storage, lines } = createFixture(HOURLY);
     const readBack = budget === undefined ? () => undefined : jobIn(storage, budget).readBack;
     for (const hour of [0, 1, 2, 3, 4]) expect(await turn({ ...HOURLY, readBack }, hour * HOUR)).toBeUndefined();
     expect([snapshots().length, lines.at(-1)]).toEqual([5, expect.stringContaining(why)]);
   });
 
   it("downloads each snapshot once, also across restarts", async () => {
-    const { turn, faults } = world(HOURLY);
+    const { turn, faults } = createFixture(HOURLY);
     const reads: string[] = [];
     faults.before = (operation, key) => void (operation === "read" && key.endsWith(".snap") && reads.push(key));
     for (let at = 0; at < 5 * HOUR; at += HOUR / 2) await turn({ ...HOURLY, hasPointer: false }, at);
@@ -153,7 +153,7 @@ describe("retention (P16)", () => {
   });
 
   it.each([true, false])("goes on where nothing can be overwritten, with `latest: %s`", async (hasPointer) => {
-    const { turn, faults, objects, snapshots, lines } = world(HOURLY);
+    const { turn, faults, objects, snapshots, lines } = createFixture(HOURLY);
     faults.before = (operation, key) => {
       if (operation === "point" && objects.has(key)) throw failure("refused", "it is immutable");
     };
@@ -164,7 +164,7 @@ describe("retention (P16)", () => {
 
   it("previews exactly what the next turn removes, and changes nothing", async () => {
     const rules = { ...HOURLY, keep: { last: 2, daily: 3 } };
-    const { turn, inherit, preview, snapshots, changes } = world(rules);
+    const { turn, inherit, preview, snapshots, changes } = createFixture(rules);
     const inherited = await inherit(before(16, 6 * HOUR));
     changes.length = 0;
     const removed = (await preview(rules, 0)).filter(({ action }) => action === "remove").map(({ name }) => name);
@@ -192,7 +192,7 @@ describe("retention (P16)", () => {
           { ...HOURLY, keep: first },
           { ...DAILY, keep: second },
         ] as const;
-        const { turn, inherit, faults, objects, snapshots } = world(...both);
+        const { turn, inherit, faults, objects, snapshots } = createFixture(...both);
         await inherit(before(4, DAY));
         const corrupt = new Set<Buffer | undefined>();
         const spoiled = (content: Buffer) => (corrupt.add(content), content);

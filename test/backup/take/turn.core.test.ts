@@ -14,7 +14,7 @@ const REBUILT = "99999999-0000-4000-8000-000000000002";
 const { signal } = new AbortController();
 
 /** Nothing is remembered between two turns. */
-function world(keep?: Keep) {
+function createFixture(keep?: Keep) {
   const [bucket, { source, node }, { logger, lines }] = [createBucket(), createSource(), createLog()];
   const counts = { removed: 0, retentionFailures: 0 };
   const turnAt = async (sinceStart: number, options: { mayRemove?: boolean; signal?: AbortSignal } = {}) => {
@@ -44,7 +44,7 @@ function world(keep?: Keep) {
 
 describe("a turn of the snapshot agent", () => {
   it("clears, writes the snapshot, its metadata and the pointer, and only then removes", async () => {
-    const { turnAt, changes } = world({ last: 1 });
+    const { turnAt, changes } = createFixture({ last: 1 });
     await turnAt(-DAY);
     await turnAt(0);
     const expired = FIRST.replace("20260301", "20260228");
@@ -63,7 +63,7 @@ describe("a turn of the snapshot agent", () => {
   });
 
   it("takes one snapshot for each period, counted from midnight, and writes nothing else in between", async () => {
-    const { turnAt, changes, node } = world();
+    const { turnAt, changes, node } = createFixture();
     await turnAt(0);
     changes.length = 0;
     await turnAt(6 * HOUR - 600_001);
@@ -76,7 +76,7 @@ describe("a turn of the snapshot agent", () => {
     ["write", `${FIRST}.json`],
     ["point", POINTER],
   ])("says so if it cannot %s %s, and completes that the next time without a new snapshot", async (operation, key) => {
-    const { turnAt, faults, node, objects, storage } = world();
+    const { turnAt, faults, node, objects, storage } = createFixture();
     faults.before = (...args) => {
       if (args.join() === `${operation},${key}`) throw failure("server-error", "cannot write it");
     };
@@ -98,14 +98,14 @@ describe("a turn of the snapshot agent", () => {
     ["empty", Buffer.alloc(0)],
     ["cut off", wholeSnapshot().subarray(0, 5000)],
   ])("does not let a file that is %s stand for the period's snapshot", async (_flaw, content) => {
-    const { turnAt, objects, node } = world();
+    const { turnAt, objects, node } = createFixture();
     objects.set(FIRST, content);
     await turnAt(HOUR);
     expect([node.asked, objects.has(`${FIRST}.json`)]).toEqual([1, false]);
   });
 
   it("changes nothing if the node sends ten bytes, as it does without its key service", async () => {
-    const { turnAt, objects, node } = world({ last: 1 });
+    const { turnAt, objects, node } = createFixture({ last: 1 });
     await turnAt(0);
     const before = new Map(objects);
     node.body = () => inPieces(wholeSnapshot().subarray(0, 10), 10);
@@ -115,8 +115,8 @@ describe("a turn of the snapshot agent", () => {
 
   it("removes nothing without `keep`, and nothing without the lock", async () => {
     for (const [{ turnAt, snapshots }, mayRemove] of [
-      [world(), true],
-      [world({ last: 1 }), false],
+      [createFixture(), true],
+      [createFixture({ last: 1 }), false],
     ] as const) {
       for (const day of [0, 1, 2]) await turnAt(day * DAY, { mayRemove });
       expect(snapshots()).toHaveLength(3);
@@ -124,7 +124,7 @@ describe("a turn of the snapshot agent", () => {
   });
 
   it("reports a refused removal, goes on with the others and succeeds", async () => {
-    const { turnAt, faults, snapshots, counts, lines } = world({ last: 1 });
+    const { turnAt, faults, snapshots, counts, lines } = createFixture({ last: 1 });
     faults.before = (operation, key) => {
       if (operation === "remove" && key === FIRST) throw failure("denied", "it is locked");
     };
@@ -135,7 +135,7 @@ describe("a turn of the snapshot agent", () => {
   });
 
   it("removes the metadata of a snapshot that is gone", async () => {
-    const { turnAt, objects, counts } = world({ last: 5 });
+    const { turnAt, objects, counts } = createFixture({ last: 5 });
     await turnAt(0);
     objects.delete(FIRST);
     await turnAt(DAY);
@@ -147,7 +147,7 @@ describe("a turn of the snapshot agent", () => {
     ["an id that begins alike", `${ID.slice(0, -1)}2`, ID],
     ["no id", undefined, undefined],
   ])("keeps the old snapshots when a cluster with %s responds", async (_what, id, formerId) => {
-    const { turnAt, node, snapshots } = world({ last: 1 });
+    const { turnAt, node, snapshots } = createFixture({ last: 1 });
     node.id = formerId;
     await turnAt(0);
     const [former] = snapshots();
@@ -181,7 +181,7 @@ describe("a turn of the snapshot agent", () => {
     );
     await fc.assert(
       fc.asyncProperty(keeps, fc.array(step, { minLength: 4, maxLength: 16 }), async (keep: Keep, steps) => {
-        const { turnAt, objects, faults, node, snapshots } = world(keep);
+        const { turnAt, objects, faults, node, snapshots } = createFixture(keep);
         const foreign = Buffer.from(JSON.stringify({ cluster: "prod", clusterId: ID }).padEnd(2000));
         for (const key of others) objects.set(key, foreign);
         const of = (id: string) => snapshots().filter((key) => !others.includes(key) && key.includes(id.slice(0, 8)));

@@ -6,12 +6,12 @@ import { parse, stringify } from "yaml";
 import { parseRouting, routesOf } from "../../../src/alerting/routing.ts";
 import { shippedRuleFiles } from "../../../src/alerting/rule-files.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import { holds } from "../../acceptance/night-world.ts";
+import { holds } from "../../acceptance/night-fixture.ts";
 import { postAlerts, startAlertmanagerWith } from "../../support/alertmanager.ts";
 import { startPrometheus } from "../../support/prometheus.ts";
 import { describeWith } from "../../support/real.ts";
 import { json, startRawServer } from "../../vault/raw-server.ts";
-import { startSignInWorld } from "../../web/sign-in-world.ts";
+import { startSignInFixture } from "../../web/sign-in-fixture.ts";
 import { call } from "../captured-io.ts";
 
 jest.setTimeout(180_000);
@@ -21,26 +21,26 @@ const EXAMPLE = parse(await readFile("alerts/alertmanager.example.yaml", "utf8")
 const [FIRST, TEST, ...OTHERS] = EXAMPLE.route.routes;
 
 describeWith(["prometheus", "alertmanager"], "doctor beside a real Prometheus and Alertmanager", () => {
-  let world;
+  let fixture;
   let pager;
   let folders = 0;
   beforeAll(async () => {
-    world = await startSignInWorld();
+    fixture = await startSignInFixture();
     pager = await startRawServer(json(200, {}));
   });
   afterAll(async () => {
-    await world[Symbol.asyncDispose]();
+    await fixture[Symbol.asyncDispose]();
     await pager[Symbol.asyncDispose]();
   });
 
   const folder = async () => {
-    const path = join(world.directory, `${(folders += 1)}`);
+    const path = join(fixture.directory, `${(folders += 1)}`);
     await mkdir(path);
     return path;
   };
 
   /** The example, in which every other receiver is the pager. */
-  const startRouting = async ({ routes = EXAMPLE.route.routes, hook = {}, to = world } = {}) => {
+  const startRouting = async ({ routes = EXAMPLE.route.routes, hook = {}, to = fixture } = {}) => {
     const ours = {
       url: `${to.app.address}/alertmanager`,
       http_config: { authorization: { credentials: to.env.WEBHOOK } },
@@ -53,7 +53,7 @@ describeWith(["prometheus", "alertmanager"], "doctor beside a real Prometheus an
     return await startAlertmanagerWith(await folder(), { ...EXAMPLE, route: { ...EXAMPLE.route, routes }, receivers });
   };
 
-  const doctor = async ({ alertmanager, prometheus, at = world }, ...flags) => {
+  const doctor = async ({ alertmanager, prometheus, at = fixture }, ...flags) => {
     const file = join(await folder(), "sealwatch.yaml");
     const config = parse(await readFile(at.configFile, "utf8"));
     if (alertmanager) config.alertmanager.api = { urls: [alertmanager.address], timeout: "8s" };
@@ -66,7 +66,7 @@ describeWith(["prometheus", "alertmanager"], "doctor beside a real Prometheus an
     return { lines, findings: lines.filter((line) => !line.startsWith("ok")) };
   };
 
-  const startScraping = async ({ target = new URL(world.app.address).host, hasRules = true, alertmanager }) => {
+  const startScraping = async ({ target = new URL(fixture.app.address).host, hasRules = true, alertmanager }) => {
     const directory = await folder();
     const files = hasRules ? await shippedRuleFiles() : [];
     for (const { name, text } of files) await writeFile(join(directory, name), text);
@@ -97,7 +97,7 @@ describeWith(["prometheus", "alertmanager"], "doctor beside a real Prometheus an
       ]);
     }
 
-    const card = await world.slack.waitForMessage(
+    const card = await fixture.slack.waitForMessage(
       (message) => holds(message, "SealwatchTestAlert") && !holds(message, "firing again"),
       1000,
     );
@@ -106,7 +106,7 @@ describeWith(["prometheus", "alertmanager"], "doctor beside a real Prometheus an
   });
 
   it("sees the test alert arrive without Slack", async () => {
-    await using plain = await startSignInWorld({ slack: undefined });
+    await using plain = await startSignInFixture({ slack: undefined });
     await using alertmanager = await startRouting({ to: plain });
     const { lines } = await doctor({ alertmanager, at: plain }, "--test-alert");
     expect(lines.at(-1)).toBe("ok test-alert: it went through Alertmanager to sealwatch, and resolved");

@@ -8,28 +8,28 @@ import { usedActions } from "../../../src/cli/subcommands/policy.ts";
 import type { Verdict } from "../../../src/cli/verdict.ts";
 import { createDiagnosis } from "../../../src/diagnosis/diagnosis.ts";
 import { describeWith } from "../../support/real.ts";
-import { startOperatorWorld, type OperatorWorld } from "../../vault/minting/operator-world.ts";
+import { startOperatorFixture, type OperatorFixture } from "../../vault/minting/operator-fixture.ts";
 
 describeWith(["openbao"], "sealwatch doctor on a real OpenBao that mints", () => {
-  let world: OperatorWorld;
+  let fixture: OperatorFixture;
 
   beforeAll(async () => {
-    world = await startOperatorWorld();
+    fixture = await startOperatorFixture();
   });
 
   afterAll(async () => {
-    await world[Symbol.asyncDispose]();
+    await fixture[Symbol.asyncDispose]();
   });
 
   const evaluate = async (): Promise<readonly Verdict[]> => {
-    const [config] = world.settings.config.clusters;
+    const [config] = fixture.settings.config.clusters;
     if (config === undefined) throw new Error("no cluster is configured");
     const exam = await examineCluster({
       config,
-      cluster: world.cluster,
+      cluster: fixture.cluster,
       diagnose: createPollCluster(createDiagnosis(), systemClock),
       collectors: [],
-      actions: usedActions(world.settings),
+      actions: usedActions(fixture.settings),
       wantsStandbyMetrics: false,
       clock: systemClock,
       timers: systemTimers,
@@ -43,11 +43,12 @@ describeWith(["openbao"], "sealwatch doctor on a real OpenBao that mints", () =>
     expect(await evaluate()).toEqual([
       { level: "ok", seen: `a token was minted and revoked for each of ${minting.length} actions in use` },
     ]);
-    for (const token of world.tokens()) expect(await world.withToken(token, "GET", "sys/internal/ui/mounts")).toBe(403);
+    for (const token of fixture.tokens())
+      expect(await fixture.withToken(token, "GET", "sys/internal/ui/mounts")).toBe(403);
   });
 
   it("names the one policy that is missing", async () => {
-    await world.asRoot("DELETE", "sys/policies/acl/sealwatch-vault-step-down");
+    await fixture.asRoot("DELETE", "sys/policies/acl/sealwatch-vault-step-down");
     expect(await evaluate()).toEqual([
       {
         level: "problem",
@@ -55,11 +56,11 @@ describeWith(["openbao"], "sealwatch doctor on a real OpenBao that mints", () =>
         fix: expect.stringContaining("`sealwatch policy actions`"),
       },
     ]);
-    await world.repair();
+    await fixture.repair();
   });
 
   it("says once what is wrong with the role for all", async () => {
-    await world.asRoot("DELETE", "auth/token/roles/sealwatch-operator");
+    await fixture.asRoot("DELETE", "auth/token/roles/sealwatch-operator");
     expect(await evaluate()).toEqual([
       {
         level: "problem",
@@ -69,6 +70,6 @@ describeWith(["openbao"], "sealwatch doctor on a real OpenBao that mints", () =>
         fix: expect.stringContaining("`sealwatch policy actions`"),
       },
     ]);
-    await world.repair();
+    await fixture.repair();
   });
 });

@@ -10,44 +10,44 @@ import { loadRunbooks } from "../../../src/app/load-settings.ts";
 import { impassableGates } from "../../../src/cli/impassable-gates.ts";
 import { podsOf } from "../../../src/cli/init/read-cluster.ts";
 import { call } from "../captured-io.ts";
-import { startInitWorld, TWO } from "./init-world.ts";
+import { startInitFixture, TWO } from "./init-fixture.ts";
 
 jest.setTimeout(120_000);
 
 describe("sealwatch init", () => {
   it("writes every node and minted tokens from a standby, only reads, and keeps no token", async () => {
-    await using world = await startInitWorld();
+    await using fixture = await startInitFixture();
 
-    const { code, out, err } = await world.init(TWO);
+    const { code, out, err } = await fixture.init(TWO);
 
     expect([code, err]).toEqual([0, expect.stringContaining("with 3 nodes")]);
-    const [cluster] = (await world.config()).clusters;
-    expect(cluster?.nodes).toEqual(world.cluster.nodes.map(({ name, address }) => ({ name, address })));
+    const [cluster] = (await fixture.config()).clusters;
+    expect(cluster?.nodes).toEqual(fixture.cluster.nodes.map(({ name, address }) => ({ name, address })));
     expect(cluster).toMatchObject({
       name: "prod",
       auth: { method: "approle" },
       operator: { auth: { method: "approle" } },
     });
-    expect(world.cluster.calls.filter(({ method }) => method !== "GET")).toEqual([]);
-    const files = await world.files();
-    expect(JSON.stringify([files, out, err])).not.toContain(world.cluster.rootToken);
+    expect(fixture.cluster.calls.filter(({ method }) => method !== "GET")).toEqual([]);
+    const files = await fixture.files();
+    expect(JSON.stringify([files, out, err])).not.toContain(fixture.cluster.rootToken);
     expect(files["sealwatch.yaml"]?.split("\n").length).toBeLessThan(60);
     const secrets = Object.entries(files).filter(([path]) => /secrets\/|-token$/u.test(path));
     expect(secrets).toHaveLength(5);
     for (const [path, text] of secrets) {
-      expect([path, (await stat(join(world.out, path))).mode & 0o777]).toEqual([path, 0o600]);
+      expect([path, (await stat(join(fixture.out, path))).mode & 0o777]).toEqual([path, 0o600]);
       expect(out + files["sealwatch.yaml"] + files["vault-setup.sh"]).not.toContain(text.trim());
     }
-    const printed = await call(["policy", "approle-auth", "--config", join(world.out, "sealwatch.yaml")]);
+    const printed = await call(["policy", "approle-auth", "--config", join(fixture.out, "sealwatch.yaml")]);
     const policies = (script = "") => script.match(/^bao policy write .*?^EOF$/gmsu);
     expect(policies(printed.out)?.length).toBeGreaterThan(10);
     expect(policies(printed.out)).toEqual(policies(files["vault-setup.sh"]));
   });
 
   it.each([["a,b"], ["a,b,c"]])("leaves no gate that the team %s cannot pass, and no break-glass", async (team) => {
-    await using world = await startInitWorld();
-    await world.init(["--approver", team]);
-    const config = await world.config();
+    await using fixture = await startInitFixture();
+    await fixture.init(["--approver", team]);
+    const config = await fixture.config();
 
     expect(impassableGates(config, (await loadRunbooks({ config })).runbooks.values())).toEqual([]);
     expect([config.access.breakGlass.enabled, config.access.starterMayApprove ?? false]).toEqual([
@@ -59,47 +59,50 @@ describe("sealwatch init", () => {
   it.each(["alice, bob", "Alice,Bob", "Ann Lee, Bo Chen", "Al, Bo, Cy"])(
     "reads %j as a list, and names each person",
     async (team) => {
-      await using world = await startInitWorld();
-      const { out } = await world.init(["--approver", team]);
+      await using fixture = await startInitFixture();
+      const { out } = await fixture.init(["--approver", team]);
       const names = team.split(/, ?/u);
 
-      expect((await world.config()).access.people.map(({ name }) => name)).toEqual(names);
+      expect((await fixture.config()).access.people.map(({ name }) => name)).toEqual(names);
       for (const name of names) expect(out).toContain(`"${name}"`);
     },
   );
 
   it("says that snapshots have no destination, and so does config check", async () => {
-    await using world = await startInitWorld();
-    expect((await world.init(TWO)).out).toContain("clusters[].backups");
-    expect((await call(["config", "check", join(world.out, "sealwatch.yaml")])).out).toContain("clusters[].backups");
+    await using fixture = await startInitFixture();
+    expect((await fixture.init(TWO)).out).toContain("clusters[].backups");
+    expect((await call(["config", "check", join(fixture.out, "sealwatch.yaml")])).out).toContain("clusters[].backups");
   });
 
   it("gives one person break-glass, and says so", async () => {
-    await using world = await startInitWorld();
+    await using fixture = await startInitFixture();
 
-    expect((await world.init(["--approver", "alice"])).out).toContain("break-glass is on");
-    expect((await world.config()).access).toMatchObject({ people: [{ role: "admin" }], breakGlass: { enabled: true } });
+    expect((await fixture.init(["--approver", "alice"])).out).toContain("break-glass is on");
+    expect((await fixture.config()).access).toMatchObject({
+      people: [{ role: "admin" }],
+      breakGlass: { enabled: true },
+    });
   });
 
   it("names every missing flag without a terminal, and writes nothing", async () => {
-    await using world = await startInitWorld({ clusterName: "vault-cluster-0a1b2c3d" });
+    await using fixture = await startInitFixture({ clusterName: "vault-cluster-0a1b2c3d" });
 
-    const { code, err } = await world.init([], { env: { VAULT_TOKEN: undefined } });
+    const { code, err } = await fixture.init([], { env: { VAULT_TOKEN: undefined } });
 
     expect([code, err.match(/--[\w-]+(?= is missing)/gu)]).toEqual([2, ["--name", "--node", "--approver"]]);
-    expect(await world.files()).toEqual({});
+    expect(await fixture.files()).toEqual({});
   });
 
   it("asks only what it cannot find out, and again after a wrong answer", async () => {
-    await using world = await startInitWorld();
+    await using fixture = await startInitFixture();
     const typed = ["#vault", " C0VAULT ", "alice", "alice=U01 , bob = U02,", "", "", ""];
     const asked: string[] = [];
 
-    const { code } = await world.init([], { ask: async (question) => (asked.push(question), typed.shift()) });
+    const { code } = await fixture.init([], { ask: async (question) => (asked.push(question), typed.shift()) });
 
     expect([code, typed]).toEqual([0, []]);
     expect(asked.join("\n")).not.toMatch(/cluster|nodes/u);
-    const files = await world.files();
+    const files = await fixture.files();
     const config = parse(files["sealwatch.yaml"] ?? "");
     expect(config).toMatchObject({
       slack: { channel: "C0VAULT" },
@@ -126,72 +129,72 @@ describe("sealwatch init", () => {
     [[...TWO, "--image", "sealwatch"], "--helm"],
     [[...TWO, "--helm", "watch"], "--image is missing"],
   ])("refuses %j", async (args, why) => {
-    await using world = await startInitWorld();
+    await using fixture = await startInitFixture();
 
-    expect(await world.init(args)).toMatchObject({ code: 2, err: expect.stringContaining(why) });
-    expect(await world.files()).toEqual({});
+    expect(await fixture.init(args)).toMatchObject({ code: 2, err: expect.stringContaining(why) });
+    expect(await fixture.files()).toEqual({});
   });
 
   it("says why it cannot read a cluster that is not named, or is sealed", async () => {
-    await using world = await startInitWorld();
-    world.cluster.seal("vault-2");
+    await using fixture = await startInitFixture();
+    fixture.cluster.seal("vault-2");
 
-    expect((await world.init(TWO, { env: { VAULT_ADDR: "" } })).err).toContain("set VAULT_ADDR");
-    expect((await world.init(TWO)).err).toContain("it is sealed");
+    expect((await fixture.init(TWO, { env: { VAULT_ADDR: "" } })).err).toContain("set VAULT_ADDR");
+    expect((await fixture.init(TWO)).err).toContain("it is sealed");
   });
 
   it.each([["sealwatch.yaml"], ["secrets/bob.token"]])(
     "writes nothing if %s is there, even as a dead link",
     async (path) => {
-      await using world = await startInitWorld();
-      await mkdir(join(world.out, "secrets"), { recursive: true });
-      await symlink(join(world.out, "elsewhere"), join(world.out, path));
+      await using fixture = await startInitFixture();
+      await mkdir(join(fixture.out, "secrets"), { recursive: true });
+      await symlink(join(fixture.out, "elsewhere"), join(fixture.out, path));
 
-      expect(await world.init(TWO)).toMatchObject({ code: 2, err: expect.stringContaining(path) });
-      expect(await world.files()).toEqual({});
+      expect(await fixture.init(TWO)).toMatchObject({ code: 2, err: expect.stringContaining(path) });
+      expect(await fixture.files()).toEqual({});
     },
   );
 
   it("counts a node that is down, and says that it is missing", async () => {
-    await using world = await startInitWorld({ nodes: 5 });
-    await world.cluster.stop("vault-1");
+    await using fixture = await startInitFixture({ nodes: 5 });
+    await fixture.cluster.stop("vault-1");
 
-    expect((await world.init(TWO)).out).toContain("has 5 nodes, and the configuration only 4");
-    expect((await world.config()).clusters[0]?.expectedNodes).toBe(5);
+    expect((await fixture.init(TWO)).out).toContain("has 5 nodes, and the configuration only 4");
+    expect((await fixture.config()).clusters[0]?.expectedNodes).toBe(5);
   });
 
   it("names nodes after their addresses if raft's ids are UUIDs, and handles a server without HA", async () => {
-    await using world = await startInitWorld({ names: [randomUUID(), randomUUID(), randomUUID()] });
-    await using single = await startInitWorld({ storage: "inmem" });
-    await Promise.all([world.init(TWO), single.init(TWO)]);
+    await using fixture = await startInitFixture({ names: [randomUUID(), randomUUID(), randomUUID()] });
+    await using single = await startInitFixture({ storage: "inmem" });
+    await Promise.all([fixture.init(TWO), single.init(TWO)]);
 
-    expect(new Set((await world.config()).clusters[0]?.nodes)).toEqual(
+    expect(new Set((await fixture.config()).clusters[0]?.nodes)).toEqual(
       new Set(
-        world.cluster.nodes.map(({ address, raftNodeId }) => ({ name: new URL(address).host, address, raftNodeId })),
+        fixture.cluster.nodes.map(({ address, raftNodeId }) => ({ name: new URL(address).host, address, raftNodeId })),
       ),
     );
     expect((await single.config()).clusters[0]?.nodes).toMatchObject([{ address: single.cluster.nodes[0]?.address }]);
   });
 
   it("listens beyond loopback only for a Prometheus on another host", async () => {
-    await using world = await startInitWorld();
+    await using fixture = await startInitFixture();
 
-    const { out } = await world.init([...TWO, "--prometheus", "https://prometheus.example"]);
+    const { out } = await fixture.init([...TWO, "--prometheus", "https://prometheus.example"]);
 
     expect(out).toContain("every address");
-    expect(await world.config()).toMatchObject({ listen: "0.0.0.0:9410", externalUrl: "http://127.0.0.1:9410" });
-    expect((await world.files())["prometheus/prometheus.yml"]).toContain(`${hostname()}:9410`);
+    expect(await fixture.config()).toMatchObject({ listen: "0.0.0.0:9410", externalUrl: "http://127.0.0.1:9410" });
+    expect((await fixture.files())["prometheus/prometheus.yml"]).toContain(`${hostname()}:9410`);
   });
 
   it("keeps foreign names as text, in YAML 1.1 and 1.2 and in the script", async () => {
     const names = ["no", "010", "a: b # c\n- d"];
     const people = ["$(touch pwned)", "O'Brien", "../../x", "null", "李"];
     const namespace = "it's $(touch pwned) `touch pwned`\nEOF\ntouch pwned";
-    await using world = await startInitWorld({ names });
-    const nodes = world.cluster.nodes.map(({ address }) => address);
+    await using fixture = await startInitFixture({ names });
+    const nodes = fixture.cluster.nodes.map(({ address }) => address);
 
-    expect((await world.init(people.flatMap((name) => ["--approver", name]))).code).toBe(0);
-    const files = await world.files();
+    expect((await fixture.init(people.flatMap((name) => ["--approver", name]))).code).toBe(0);
+    const files = await fixture.files();
     for (const version of ["1.1", "1.2"] as const) {
       const { clusters, access } = parse(files["sealwatch.yaml"] ?? "", { version });
       expect(clusters[0].nodes.map(({ name }: { name: unknown }) => name).sort()).toEqual(names.toSorted());
@@ -199,22 +202,22 @@ describe("sealwatch init", () => {
     }
     expect(Object.keys(files).filter((path) => /^secrets\/[\w-]+\.token$/u.test(path))).toHaveLength(people.length);
 
-    const out = join(world.home, "in a namespace");
-    await world.init([...TWO, "--node", `a=${nodes[0]}`, "--out", out], { env: { VAULT_NAMESPACE: namespace } });
-    const fake = `#!/bin/sh\n[ "$1" = status ] && echo '"${world.cluster.clusterId}"'\nprintf %s "$BAO_NAMESPACE" >"${world.home}/seen"\ncat >/dev/null\n`;
-    await writeFile(join(world.home, "bao"), fake, { mode: 0o755 });
-    const env = { PATH: `${world.home}:/usr/bin:/bin` };
+    const out = join(fixture.home, "in a namespace");
+    await fixture.init([...TWO, "--node", `a=${nodes[0]}`, "--out", out], { env: { VAULT_NAMESPACE: namespace } });
+    const fake = `#!/bin/sh\n[ "$1" = status ] && echo '"${fixture.cluster.clusterId}"'\nprintf %s "$BAO_NAMESPACE" >"${fixture.home}/seen"\ncat >/dev/null\n`;
+    await writeFile(join(fixture.home, "bao"), fake, { mode: 0o755 });
+    const env = { PATH: `${fixture.home}:/usr/bin:/bin` };
     const script = async () =>
       await promisify(execFile)("sh", ["-c", 'sh "$0" </dev/null', join(out, "vault-setup.sh")], {
-        cwd: world.home,
+        cwd: fixture.home,
         env,
       });
     await script();
-    expect(await readFile(join(world.home, "seen"), "utf8")).toBe(namespace);
-    expect(await readdir(world.home)).not.toContain("pwned");
+    expect(await readFile(join(fixture.home, "seen"), "utf8")).toBe(namespace);
+    expect(await readdir(fixture.home)).not.toContain("pwned");
     expect(await readdir(join(out, "secrets"))).toContain("sealwatch-operator.secret-id");
 
-    await writeFile(join(world.home, "bao"), fake.replace(world.cluster.clusterId, randomUUID()));
+    await writeFile(join(fixture.home, "bao"), fake.replace(fixture.cluster.clusterId, randomUUID()));
     await expect(script()).rejects.toThrow("leads to another cluster");
   });
 });

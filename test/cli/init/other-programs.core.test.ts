@@ -11,7 +11,7 @@ import { render } from "../../helm/render.ts";
 import { helm } from "../../helm/helm.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { describeWith } from "../../support/real.ts";
-import { startInitWorld, TWO } from "./init-world.ts";
+import { startInitFixture, TWO } from "./init-fixture.ts";
 
 const run = async (tool: "promtool" | "amtool", ...args: readonly string[]): Promise<string> =>
   (await promisify(execFile)(requireBinary(tool), args)).stdout.trim();
@@ -47,37 +47,37 @@ describeWith(["promtool", "amtool"], "what init writes for Prometheus and Alertm
   const ALERTMANAGER_URL = ["--alertmanager", "https://alerts.example/am"];
 
   it("is valid by itself", async () => {
-    await using world = await startInitWorld();
-    await world.init([...TWO, ...ALERTMANAGER_URL]);
+    await using fixture = await startInitFixture();
+    await fixture.init([...TWO, ...ALERTMANAGER_URL]);
 
-    expect(await run("promtool", "check", "config", join(world.out, "prometheus/prometheus.yml"))).toMatch(
+    expect(await run("promtool", "check", "config", join(fixture.out, "prometheus/prometheus.yml"))).toMatch(
       /\d\d+ rules found/u,
     );
-    const file = join(world.out, "alertmanager/alertmanager.yml");
+    const file = join(fixture.out, "alertmanager/alertmanager.yml");
     expect(await routeOf(file, "vault_cluster=prod", "runbook=sealed-node", "severity=critical")).toBe(
       "sealwatch,pager",
     );
   });
 
   it("adds to existing files, and leaves their jobs, comments and pages as they are", async () => {
-    await using world = await startInitWorld();
-    const [prometheus, alertmanager] = [join(world.home, "prometheus.yml"), join(world.home, "alertmanager.yml")];
+    await using fixture = await startInitFixture();
+    const [prometheus, alertmanager] = [join(fixture.home, "prometheus.yml"), join(fixture.home, "alertmanager.yml")];
     await Promise.all([writeFile(prometheus, PROMETHEUS), writeFile(alertmanager, ALERTMANAGER)]);
     const flags = [...TWO, ...ALERTMANAGER_URL, "--prometheus-config", prometheus, "--alertmanager-config"];
 
-    expect((await world.init([...flags, alertmanager])).code).toBe(0);
+    expect((await fixture.init([...flags, alertmanager])).code).toBe(0);
 
-    expect(await run("promtool", "check", "config", join(world.out, "prometheus/prometheus.yml"))).toMatch(
+    expect(await run("promtool", "check", "config", join(fixture.out, "prometheus/prometheus.yml"))).toMatch(
       /\d\d+ rules found/u,
     );
-    const text = (await world.files())["prometheus/prometheus.yml"] ?? "";
+    const text = (await fixture.files())["prometheus/prometheus.yml"] ?? "";
     for (const preserved of ["# mine", "zone: 010", "honor_labels: on", "first_rules.yml"])
       expect(text).toContain(preserved);
     expect(parse(text, { merge: true })).toMatchObject({
       scrape_configs: [{ job_name: "node" }, { job_name: "other" }, { job_name: "sealwatch", scrape_interval: "15s" }],
       alerting: { alertmanagers: [{ scheme: "https", path_prefix: "/am" }] },
     });
-    const merged = join(world.out, "alertmanager/alertmanager.yml");
+    const merged = join(fixture.out, "alertmanager/alertmanager.yml");
     for (const labels of [["team=db"], ["team=web"], ["team=db", "runbook=x"], ["runbook=x"]]) {
       const ours = labels.includes("runbook=x") ? "sealwatch," : "";
       expect(await routeOf(merged, "vault_cluster=prod", ...labels)).toBe(
@@ -86,21 +86,21 @@ describeWith(["promtool", "amtool"], "what init writes for Prometheus and Alertm
     }
     expect(await routeOf(merged, "alertname=SealwatchTestAlert")).toBe("sealwatch");
     expect(await readFile(prometheus, "utf8")).toBe(PROMETHEUS);
-    const again = await world.init([...flags, merged, "--out", join(world.home, "again")]);
+    const again = await fixture.init([...flags, merged, "--out", join(fixture.home, "again")]);
     expect(again).toMatchObject({ code: 2, err: expect.stringContaining("already has name sealwatch") });
   });
 
   it("does not load the rules twice, and does not quote a broken file", async () => {
-    await using world = await startInitWorld();
-    const file = join(world.home, "prometheus.yml");
+    await using fixture = await startInitFixture();
+    const file = join(fixture.home, "prometheus.yml");
     await writeFile(file, "password: [canary\nx: y");
-    const broken = await world.init([...TWO, "--prometheus-config", file]);
+    const broken = await fixture.init([...TWO, "--prometheus-config", file]);
     await writeFile(file, 'rule_files: ["*.yaml"]');
-    await world.init([...TWO, "--prometheus-config", file]);
+    await fixture.init([...TWO, "--prometheus-config", file]);
 
     expect(broken).toMatchObject({ code: 2, err: expect.stringContaining("not valid YAML at line") });
     expect(broken.err).not.toContain("canary");
-    expect(parse((await world.files())["prometheus/prometheus.yml"] ?? "").rule_files).toEqual(["*.yaml"]);
+    expect(parse((await fixture.files())["prometheus/prometheus.yml"] ?? "").rule_files).toEqual(["*.yaml"]);
   });
 });
 
@@ -109,12 +109,12 @@ describeWith(["helm", "openssl"], "what init writes for Helm", () => {
 
   it("renders, with its names as text and every secret in the one Secret", async () => {
     const names = ["no", "010", "{{ fail 1 }}", "who?"];
-    await using world = await startInitWorld({ names });
-    const { caFile } = await createCertificateAuthority(join(world.home, "tls"), "prod");
+    await using fixture = await startInitFixture({ names });
+    const { caFile } = await createCertificateAuthority(join(fixture.home, "tls"), "prod");
     const flags = ["--helm", "watch", "--image", "registry.example:5000/sealwatch:1.0", "--slack-channel", "C0VAULT"];
-    await world.init([...flags, "--approver", "on=U01,{{ .Release.Name }}=U02"], { env: { VAULT_CACERT: caFile } });
+    await fixture.init([...flags, "--approver", "on=U01,{{ .Release.Name }}=U02"], { env: { VAULT_CACERT: caFile } });
     const template = async (...more: readonly string[]) =>
-      await helm(["template", "any", "helm/sealwatch", "-n", "watch", "-f", join(world.out, "values.yaml"), ...more]);
+      await helm(["template", "any", "helm/sealwatch", "-n", "watch", "-f", join(fixture.out, "values.yaml"), ...more]);
 
     const { exitCode, stdout, stderr } = await template();
 
@@ -130,7 +130,7 @@ describeWith(["helm", "openssl"], "what init writes for Helm", () => {
     const config = configIn((await template("--show-only", "templates/configmap.yaml")).stdout);
     expect(config.clusters[0].nodes.map(({ name }: { name: unknown }) => name).sort()).toEqual(names.toSorted());
     expect(config.access.people.map(({ name }: { name: unknown }) => name)).toEqual(["on", "{{ .Release.Name }}"]);
-    const files = await world.files();
+    const files = await fixture.files();
     const named = JSON.stringify(config).match(/(?<=\/etc\/sealwatch\/secrets\/sealwatch\/)[^"]+/gu) ?? [];
     expect(named.map((key) => `secrets/${key}`).sort()).toEqual(
       Object.keys(files).filter((path) => path.startsWith("secrets/")),

@@ -68,10 +68,10 @@ describe("followRun", () => {
       line: "ABORTED: Aborted by alice: enough.",
     },
   ])("gives $name, and prints how it ended", async ({ commands, code, line }) => {
-    const world = follow(commands);
-    expect(await world.code).toBe(code);
-    expect(world.out.at(-1)).toBe(line);
-    expect(world.subscribers()).toBe(0);
+    const fixture = follow(commands);
+    expect(await fixture.code).toBe(code);
+    expect(fixture.out.at(-1)).toBe(line);
+    expect(fixture.subscribers()).toBe(0);
   });
 
   it("gives 2 for a run that is not there", async () => {
@@ -80,45 +80,45 @@ describe("followRun", () => {
 
   it("prints a state again when it returns, and not while it lasts", async () => {
     const commands = [...toAttempted];
-    const world = follow(commands);
+    const fixture = follow(commands);
     for (const text of ["sealed", "sealed", "unreachable", "sealed"]) {
       commands.push({ type: "record-progress", at: T0 + 7, attempt: attemptId, text });
-      await world.change(commands);
+      await fixture.change(commands);
     }
-    await world.change(resolved);
-    await world.code;
+    await fixture.change(resolved);
+    await fixture.code;
 
-    expect(world.out.join("\n").match(/sealed|unreachable/gu)).toEqual(["sealed", "unreachable", "sealed"]);
+    expect(fixture.out.join("\n").match(/sealed|unreachable/gu)).toEqual(["sealed", "unreachable", "sealed"]);
   });
 
   it("prints each thing once, however often the run is loaded", async () => {
-    const world = follow([start]);
+    const fixture = follow([start]);
     for (const commands of [toManual, toManual, toPlanning, toGate, [...toGate, yes("bob")], resolved]) {
-      await world.change(commands);
+      await fixture.change(commands);
     }
-    expect(await world.code).toBe(0);
+    expect(await fixture.code).toBe(0);
     for (const line of [
       "    approved by bob",
       "    Is the machine gone?",
       "      sealwatch approve R1 remove.1 --plan ",
     ])
-      expect(world.out.filter((printed) => printed.startsWith(line))).toHaveLength(1);
+      expect(fixture.out.filter((printed) => printed.startsWith(line))).toHaveLength(1);
   });
 
   it("asks nothing where nobody must decide: checks, polls, gates that another person answers", async () => {
-    const world = follow([start], answering());
-    for (const commands of [toPlanning, toGate, [...toGate, yes("bob")], toAttempted]) await world.change(commands);
-    await world.change(resolved);
-    expect(await world.code).toBe(0);
-    expect(world.questions).toEqual([]);
+    const fixture = follow([start], answering());
+    for (const commands of [toPlanning, toGate, [...toGate, yes("bob")], toAttempted]) await fixture.change(commands);
+    await fixture.change(resolved);
+    expect(await fixture.code).toBe(0);
+    expect(fixture.questions).toEqual([]);
   });
 
   it("asks nobody when the terminal is not interactive", async () => {
-    const world = follow(toManual);
-    await world.change([...toManual, aborted]);
-    expect(await world.code).toBe(1);
-    expect(world.questions).toEqual([]);
-    expect(world.requests).toEqual([]);
+    const fixture = follow(toManual);
+    await fixture.change([...toManual, aborted]);
+    expect(await fixture.code).toBe(1);
+    expect(fixture.questions).toEqual([]);
+    expect(fixture.requests).toEqual([]);
   });
 
   it.each([
@@ -165,10 +165,10 @@ describe("followRun", () => {
       request: { type: "retry", runId: "R1", step: "remove", by: alice, reason: "raft still lists it" },
     },
   ])("$name", async ({ at, typed, question, request }) => {
-    const world = follow(at, answering(...typed), [...at, aborted]);
-    await world.code;
-    expect(world.questions[0]).toBe(question);
-    expect(world.requests).toEqual(["step" in request ? { ...request, prompt: expect.any(String) } : request]);
+    const fixture = follow(at, answering(...typed), [...at, aborted]);
+    await fixture.code;
+    expect(fixture.questions[0]).toBe(question);
+    expect(fixture.requests).toEqual(["step" in request ? { ...request, prompt: expect.any(String) } : request]);
   });
 
   it.each([
@@ -176,60 +176,60 @@ describe("followRun", () => {
     { name: "a choice of another moment", typed: ["mark-done"], says: "  that is not one of the choices" },
     { name: "a skip without a reason", typed: ["skip", "  "], says: "  a reason is needed" },
   ])("refuses $name and asks again", async ({ typed, says }) => {
-    const world = follow([start, denied], answering(...typed, "retry"), [start, denied, aborted]);
-    await world.code;
-    expect(world.err).toContain(says);
-    expect(world.requests.map(({ type }) => type)).toEqual(["retry"]);
+    const fixture = follow([start, denied], answering(...typed, "retry"), [start, denied, aborted]);
+    await fixture.code;
+    expect(fixture.err).toContain(says);
+    expect(fixture.requests.map(({ type }) => type)).toEqual(["retry"]);
   });
 
   it("asks again without a message after an empty line", async () => {
-    const world = follow([start, denied], answering("", "retry"), [start, denied, aborted]);
-    await world.code;
-    expect(world.err).toEqual([]);
-    expect(world.questions).toHaveLength(2);
+    const fixture = follow([start, denied], answering("", "retry"), [start, denied, aborted]);
+    await fixture.code;
+    expect(fixture.err).toEqual([]);
+    expect(fixture.questions).toHaveLength(2);
   });
 
   it("says why the engine refused an answer, and asks again", async () => {
-    const world = follow(
+    const fixture = follow(
       [start, denied],
       answering("retry", "retry"),
       [start, denied, aborted],
       [{ ok: false, why: "alice may not retry steps", code: "role" }],
     );
-    await world.code;
-    expect(world.err).toEqual(["  alice may not retry steps"]);
-    expect(world.requests).toHaveLength(2);
+    await fixture.code;
+    expect(fixture.err).toEqual(["  alice may not retry steps"]);
+    expect(fixture.requests).toHaveLength(2);
   });
 
   it("takes back a question that someone else answered", async () => {
     const signals: AbortSignal[] = [];
-    const world = follow([start, denied], async (_question, signal) => {
+    const fixture = follow([start, denied], async (_question, signal) => {
       signals.push(signal);
       return await untilAborted(signal);
     });
     await waitFor("the question", async () => (signals.length > 0 ? true : undefined));
-    await world.change([start, denied, skipped("peers", T0 + 2)]);
+    await fixture.change([start, denied, skipped("peers", T0 + 2)]);
     await waitFor("the end of the question", async () => (signals[0]?.aborted === true ? true : undefined));
-    await world.change([start, denied, aborted]);
-    expect(await world.code).toBe(1);
+    await fixture.change([start, denied, aborted]);
+    expect(await fixture.code).toBe(1);
   });
 
   it("stops prompting at the end of input, and keeps following", async () => {
-    const world = follow([start, denied], async () => undefined);
-    await waitFor("the question", async () => (world.questions.length > 0 ? true : undefined));
-    await world.change([start, denied, aborted]);
-    expect(await world.code).toBe(1);
-    expect(world.questions).toHaveLength(1);
+    const fixture = follow([start, denied], async () => undefined);
+    await waitFor("the question", async () => (fixture.questions.length > 0 ? true : undefined));
+    await fixture.change([start, denied, aborted]);
+    expect(await fixture.code).toBe(1);
+    expect(fixture.questions).toHaveLength(1);
   });
 
   it("leaves the run open when it is interrupted, and says how to go on", async () => {
-    const world = follow(toManual, async (_question, signal) => await untilAborted(signal));
-    await waitFor("the question", async () => (world.questions.length > 0 ? true : undefined));
-    world.interrupt();
-    expect(await world.code).toBe(1);
-    expect(world.err).toEqual(["the run stays open; continue with: sealwatch follow R1"]);
-    expect(world.requests).toEqual([]);
-    expect(world.subscribers()).toBe(0);
+    const fixture = follow(toManual, async (_question, signal) => await untilAborted(signal));
+    await waitFor("the question", async () => (fixture.questions.length > 0 ? true : undefined));
+    fixture.interrupt();
+    expect(await fixture.code).toBe(1);
+    expect(fixture.err).toEqual(["the run stays open; continue with: sealwatch follow R1"]);
+    expect(fixture.requests).toEqual([]);
+    expect(fixture.subscribers()).toBe(0);
   });
 });
 

@@ -30,7 +30,7 @@ steps:
 `;
 
 /** A cluster with a token and a runbook that would remove a node which is well. */
-async function world(runbook = RUNBOOK): Promise<ClusterFiles> {
+async function createFixture(runbook = RUNBOOK): Promise<ClusterFiles> {
   const files = await startClusterFiles({
     access: { people: [{ name: "alice", role: "responder", cli: terminalUser() }] },
   });
@@ -54,7 +54,7 @@ const changing = ({ cluster }: ClusterFiles) =>
 
 describe("sealwatch run --dry-run", () => {
   it("prints the plan: the resolved call, the gate, and what holds now; and changes nothing", async () => {
-    await using files = await world();
+    await using files = await createFixture();
     const { code, out, err } = await run(files, "--dry-run");
     expect(err).toBe("");
     expect(code).toBe(1);
@@ -69,7 +69,7 @@ describe("sealwatch run --dry-run", () => {
   });
 
   it("gives programs one document with the plan and the whole run", async () => {
-    await using files = await world();
+    await using files = await createFixture();
     const { code, out, err } = await run(files, "--dry-run", "--json");
     expect(code).toBe(1);
     expect(JSON.parse(out)).toMatchObject({ stop: { step: "drop" }, unplanned: [] });
@@ -91,7 +91,7 @@ describe("sealwatch run --dry-run", () => {
 
   it("succeeds when a call needs a value of an earlier one, and names the call that it cannot plan yet", async () => {
     const later = `  - { id: again, do: vault.raft-remove-peer, with: { node: "\${steps.drop.removed_id}" } }\n`;
-    await using files = await world(
+    await using files = await createFixture(
       `${RUNBOOK.replace("steps:", "steps:\n  - { id: stop, manual: Stop it. }")}${later}`,
     );
     const { code, out } = await run(files, "--dry-run");
@@ -102,7 +102,7 @@ describe("sealwatch run --dry-run", () => {
   });
 
   it("is marked in the list of runs", async () => {
-    await using files = await world();
+    await using files = await createFixture();
     await run(files, "--dry-run", "--drill");
     expect((await call(["runs", "--config", files.config])).out).toContain("failed (dry run) (drill)");
   });
@@ -110,7 +110,7 @@ describe("sealwatch run --dry-run", () => {
 
 describe("sealwatch run", () => {
   it("refuses with the reason's code for programs", async () => {
-    await using files = await world();
+    await using files = await createFixture();
     const args = ["run", "drop-pear", "cluster=prod", "--json", "--config", files.config];
     const { code, out } = await call(args);
     expect(code).toBe(2);
@@ -131,7 +131,7 @@ describe("sealwatch run, typed loosely", () => {
     { words: "drop-peer", typed: ["vault-7", "vault-1"], starts: true },
     { words: "peer rebooted vault-1", typed: ["1", "yes"], starts: true },
   ])("$words, answered with $typed, starts: $starts", async ({ words, typed, starts, says = "" }) => {
-    await using files = await world();
+    await using files = await createFixture();
     const { io, out, err } = captureIo(typed && (async () => typed.shift()));
     const cli = { io, env: { VAULT: files.cluster.rootToken }, signal: new AbortController().signal };
     const code = await main(["run", ...words.split(" "), "--dry-run", "--config", files.config], cli);

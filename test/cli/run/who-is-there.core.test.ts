@@ -14,7 +14,7 @@ import { temporaryDirectory } from "../../support/temporary-directory.ts";
 const SLACK = { appToken: { env: "APP" }, botToken: { env: "BOT" }, channel: "C0INCIDENTS" };
 const env = { APP: "xapp-made-up", BOT: "xoxb-made-up" };
 
-type World = AsyncDisposable & {
+type Fixture = AsyncDisposable & {
   readonly who: () => Promise<Actor>;
   readonly configure: (access: unknown, parts?: object) => Promise<void>;
   /** Puts a token that is made now into the file; undefined takes the file away. */
@@ -22,7 +22,10 @@ type World = AsyncDisposable & {
 };
 
 /** A terminal with a configuration and, where an issuer is given, a token's file. */
-async function open(access: object, { issuer, parts = {} }: { issuer?: Issuer; parts?: object } = {}): Promise<World> {
+async function open(
+  access: object,
+  { issuer, parts = {} }: { issuer?: Issuer; parts?: object } = {},
+): Promise<Fixture> {
   const directory = await temporaryDirectory();
   const file = join(directory.path, "sealwatch.yaml");
   const idTokenFile = join(directory.path, "id-token");
@@ -59,23 +62,23 @@ const oidcOf = ({ address }: Issuer): object => ({ issuer: address, audience: AU
 
 describe("whoIsThere", () => {
   it("is the user of the operating system where nobody shows a token", async () => {
-    await using world = await open({ people: [{ name: "alice", role: "responder", cli: terminalUser() }] });
-    expect(await world.who()).toMatchObject({ id: "alice", role: "responder" });
+    await using fixture = await open({ people: [{ name: "alice", role: "responder", cli: terminalUser() }] });
+    expect(await fixture.who()).toMatchObject({ id: "alice", role: "responder" });
   });
 
   it("goes by the configuration of the moment, and by the last good one", async () => {
-    await using world = await open({ people: [{ name: "alice", role: "admin", cli: terminalUser() }] });
-    await world.configure({ people: [{ name: "alice", role: "viewer", cli: terminalUser() }] });
-    expect((await world.who()).role).toBe("viewer");
-    await world.configure({ people: "nobody" });
-    expect((await world.who()).role).toBe("viewer");
-    await world.configure({});
-    expect(await world.who()).toMatchObject({ id: `cli:${terminalUser()}`, role: undefined });
+    await using fixture = await open({ people: [{ name: "alice", role: "admin", cli: terminalUser() }] });
+    await fixture.configure({ people: [{ name: "alice", role: "viewer", cli: terminalUser() }] });
+    expect((await fixture.who()).role).toBe("viewer");
+    await fixture.configure({ people: "nobody" });
+    expect((await fixture.who()).role).toBe("viewer");
+    await fixture.configure({});
+    expect(await fixture.who()).toMatchObject({ id: `cli:${terminalUser()}`, role: undefined });
   });
 
   it("is whoever the token of this moment says, though the user of the operating system is another", async () => {
     await using issuer = await startIssuer();
-    await using world = await open(
+    await using fixture = await open(
       {
         people: [
           { name: "alice", role: "responder", cli: terminalUser(), oidc: "sub-alice" },
@@ -86,19 +89,19 @@ describe("whoIsThere", () => {
       },
       { issuer },
     );
-    await world.show({ claims: { sub: "sub-bob" } });
-    expect(await world.who()).toMatchObject({ id: "bob", role: "approver", groups: [] });
-    await world.show({ claims: { sub: "sub-alice", groups: ["vault-ops"] } });
-    expect(await world.who()).toMatchObject({ id: "alice", role: "admin", groups: ["ops"] });
-    await world.show({ claims: { sub: "sub-eve", groups: [] } });
-    expect(await world.who()).toMatchObject({ id: "oidc:sub-eve", role: undefined });
+    await fixture.show({ claims: { sub: "sub-bob" } });
+    expect(await fixture.who()).toMatchObject({ id: "bob", role: "approver", groups: [] });
+    await fixture.show({ claims: { sub: "sub-alice", groups: ["vault-ops"] } });
+    expect(await fixture.who()).toMatchObject({ id: "alice", role: "admin", groups: ["ops"] });
+    await fixture.show({ claims: { sub: "sub-eve", groups: [] } });
+    expect(await fixture.who()).toMatchObject({ id: "oidc:sub-eve", role: undefined });
   });
 
   it("caches the issuer's keys between requests", async () => {
     await using issuer = await startIssuer();
-    await using world = await open({ oidc: oidcOf(issuer) }, { issuer });
-    await world.show({});
-    for (let attempt = 0; attempt < 3; attempt++) await world.who();
+    await using fixture = await open({ oidc: oidcOf(issuer) }, { issuer });
+    await fixture.show({});
+    for (let attempt = 0; attempt < 3; attempt++) await fixture.who();
     expect(issuer.asked).toHaveLength(2);
   });
 
@@ -108,12 +111,12 @@ describe("whoIsThere", () => {
     { name: "is for somebody else", token: { claims: { aud: "grafana" } }, error: { reason: "denied" } },
   ])("is nobody when the token $name, not the user of the operating system", async ({ token, error }) => {
     await using issuer = await startIssuer();
-    await using world = await open(
+    await using fixture = await open(
       { people: [{ name: "alice", role: "admin", cli: terminalUser() }], oidc: oidcOf(issuer) },
       { issuer },
     );
-    const text = await world.show(token);
-    const failing = world.who();
+    const text = await fixture.show(token);
+    const failing = fixture.who();
     await expect(failing).rejects.toMatchObject({ name: "FailureError", ...error });
     const thrown: unknown = await failing.catch((caught: unknown) => caught);
     if (text !== "") expect(String(thrown)).not.toContain(text.slice(0, 30));
@@ -133,8 +136,8 @@ describe("whoIsThere", () => {
       groups: [{ name: "dba", role: "approver", slackUserGroup: "@dba" }],
     };
     const parts = { slack: { ...SLACK, apiUrl: slack.apiUrl } };
-    await using world = await open(access, { parts });
-    expect(await world.who()).toMatchObject({ id: "alice", role: "approver", groups: ["dba"] });
+    await using fixture = await open(access, { parts });
+    expect(await fixture.who()).toMatchObject({ id: "alice", role: "approver", groups: ["dba"] });
     slack.failNext("usergroups.list", { status: 503 });
     await using another = await open(access, { parts });
     const alone = await another.who();

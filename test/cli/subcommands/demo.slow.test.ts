@@ -1,7 +1,7 @@
 import { describe, expect, it, jest } from "@jest/globals";
 import { demo } from "../../../src/cli/subcommands/demo.ts";
 import { main } from "../../../src/cli/main.ts";
-import { startDemoWorld, type DemoWorld } from "../../../src/demo/demo-world.ts";
+import { startDemoEnvironment, type DemoEnvironment } from "../../../src/demo/demo-environment.ts";
 import { createTourReporter } from "../../../src/demo/tour-reporter.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { silentLogger } from "../../../src/lib/logger.ts";
@@ -49,10 +49,10 @@ describe("sealwatch demo --tour", () => {
 
   it("exits with 1 and without a tick where a stage goes wrong", async () => {
     const { io, out, err } = captureIo();
-    const sabotaged: typeof startDemoWorld = async (options) => {
-      const world = await startDemoWorld(options);
+    const sabotaged: typeof startDemoEnvironment = async (options) => {
+      const environment = await startDemoEnvironment(options);
       const enterShare = async (): Promise<never> => await Promise.reject(new Error("the share is wrong"));
-      return { ...world, cluster: { ...world.cluster, enterShare } };
+      return { ...environment, cluster: { ...environment.cluster, enterShare } };
     };
     const code = await demo(io, { tour: true, port: "0" }, new AbortController().signal, sabotaged);
     expect(code).toBe(1);
@@ -64,7 +64,12 @@ describe("sealwatch demo --tour", () => {
   it("exits even when something does not stop, and says so", async () => {
     const { io, err } = captureIo();
     const never = async () => await Promise.withResolvers<void>().promise;
-    const stuck = { app: {}, slack: {}, cluster: { nodes: [] }, [Symbol.asyncDispose]: never } as unknown as DemoWorld;
+    const stuck = {
+      app: {},
+      slack: {},
+      cluster: { nodes: [] },
+      [Symbol.asyncDispose]: never,
+    } as unknown as DemoEnvironment;
     jest.useFakeTimers();
 
     const ending = demo(io, { tour: true, port: "0" }, AbortSignal.abort(), async () => stuck);
@@ -85,7 +90,7 @@ describe("sealwatch demo --tour", () => {
 describe("the stage of the tour", () => {
   it("prints no tick for what is not seen in time", async () => {
     const { io, out } = captureIo();
-    const stage = createTourReporter({} as DemoWorld, io, 30);
+    const stage = createTourReporter({} as DemoEnvironment, io, 30);
     await expect(stage.see("a wonder", async () => undefined)).rejects.toThrow("cannot see a wonder");
     expect(out).toEqual([]);
     expect(await stage.see("the sky", async () => "blue")).toBe("blue");
@@ -126,15 +131,15 @@ describe("sealwatch demo", () => {
       "destroy vault-2",
       "quit",
     ];
-    let world: DemoWorld | undefined;
+    let environment: DemoEnvironment | undefined;
     const states: string[] = [];
     const { io, out } = captureIo(async () => {
-      states.push(await stateOf(world, "vault-1"));
+      states.push(await stateOf(environment, "vault-1"));
       return typed.shift();
     });
     const code = await demo(io, { tour: false, port: "0" }, new AbortController().signal, async (options) => {
-      world = await startDemoWorld({ ...options, logger: silentLogger });
-      return world;
+      environment = await startDemoEnvironment({ ...options, logger: silentLogger });
+      return environment;
     });
     expect(code).toBe(0);
     expect(out.slice(-6)).toEqual([
@@ -158,8 +163,8 @@ describe("sealwatch demo", () => {
   });
 });
 
-async function stateOf(world: DemoWorld | undefined, node: string): Promise<string> {
-  const address = world?.cluster.nodes.find(({ name }) => name === node)?.address;
+async function stateOf(environment: DemoEnvironment | undefined, node: string): Promise<string> {
+  const address = environment?.cluster.nodes.find(({ name }) => name === node)?.address;
   const response = await fetch(`${address}/v1/sys/seal-status`);
   return ((await response.json()) as { sealed: boolean }).sealed ? "sealed" : "unsealed";
 }

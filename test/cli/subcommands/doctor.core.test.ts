@@ -19,7 +19,7 @@ const LINES: readonly PolicyRule[] = [
 ];
 
 /** A cluster whose configuration has a token, with the collectors that need the least. */
-async function startWorld(rules: readonly PolicyRule[] = LINES) {
+async function startFixture(rules: readonly PolicyRule[] = LINES) {
   const files = await startClusterFiles({ exporter: { collectors: COLLECTORS } });
   files.cluster.policy(TOKEN, rules);
   const doctor = async (...args: readonly string[]) => {
@@ -49,8 +49,8 @@ describe("sealwatch doctor", () => {
   });
 
   it("gives 0 for a cluster that is well, and says of each rule what it saw", async () => {
-    await using world = await startWorld([...LINES, ...DIAGNOSIS_POLICY]);
-    const { code, out, err } = await world.doctor();
+    await using fixture = await startFixture([...LINES, ...DIAGNOSIS_POLICY]);
+    const { code, out, err } = await fixture.doctor();
     // On a busy machine a node may need a moment, and doctor says so.
     const otherErrors = err.replaceAll(/^prod: vault-\d has not answered yet$/gmu, "").trim();
     expect({ code, told: otherErrors }).toEqual({ code: 0, told: "" });
@@ -74,21 +74,21 @@ describe("sealwatch doctor", () => {
 
   it.each([true, false])("reads the server's settings only when its token may: %s", async (may) => {
     const path = "sys/config/state/sanitized";
-    await using world = await startWorld(may ? [...LINES, { path, capabilities: ["read"] }] : LINES);
-    await world.doctor();
-    expect(world.cluster.calls.some((each) => each.path === path)).toBe(may);
+    await using fixture = await startFixture(may ? [...LINES, { path, capabilities: ["read"] }] : LINES);
+    await fixture.doctor();
+    expect(fixture.cluster.calls.some((each) => each.path === path)).toBe(may);
   });
 
   it("changes nothing: it reads, checks what the token may do, and no more", async () => {
-    await using world = await startWorld();
-    await world.doctor();
-    const changes = world.cluster.calls.filter(({ method }) => method !== "GET").map(({ path }) => path);
+    await using fixture = await startFixture();
+    await fixture.doctor();
+    const changes = fixture.cluster.calls.filter(({ method }) => method !== "GET").map(({ path }) => path);
     expect([...new Set(changes)]).toEqual(["sys/capabilities-self"]);
   });
 
   it("names the very line that the token's policy lacks", async () => {
-    await using world = await startWorld(LINES.slice(1));
-    const { code, rows } = await world.rows();
+    await using fixture = await startFixture(LINES.slice(1));
+    const { code, rows } = await fixture.rows();
     expect(code).toBe(1);
     expect(rows.filter(({ level }) => level === "problem")).toEqual([
       {
@@ -104,29 +104,29 @@ describe("sealwatch doctor", () => {
   });
 
   it("finds the sealed node, and checks the others all the same", async () => {
-    await using world = await startWorld();
-    world.cluster.seal("vault-2");
-    const { code, rows } = await world.rows();
+    await using fixture = await startFixture();
+    fixture.cluster.seal("vault-2");
+    const { code, rows } = await fixture.rows();
     expect(code).toBe(1);
     expect(problems(rows)).toEqual([expect.stringMatching(/^sealed vault-2: vault-2 of prod is sealed/u)]);
     expect(rows).toContainEqual(expect.objectContaining({ rule: "permissions", level: "ok" }));
   });
 
   it("works when every node is sealed", async () => {
-    await using world = await startWorld();
-    for (const { name } of world.cluster.nodes) world.cluster.seal(name);
-    const { code, rows } = await world.rows();
+    await using fixture = await startFixture();
+    for (const { name } of fixture.cluster.nodes) fixture.cluster.seal(name);
+    const { code, rows } = await fixture.rows();
     expect(code).toBe(1);
     expect(rows.filter(({ rule, node }) => rule === "sealed" && node !== null)).toHaveLength(3);
     expect(rows).toContainEqual(expect.objectContaining({ rule: "token", level: "warning" }));
   });
 
   it("says that a frozen node has not responded, while it waits and at the end, and exits soon", async () => {
-    await using world = await startWorld();
-    const standby = standbyOf(world.cluster);
-    world.cluster.freeze(standby);
-    const { code, out, err } = await world.doctor();
-    world.cluster.thaw(standby);
+    await using fixture = await startFixture();
+    const standby = standbyOf(fixture.cluster);
+    fixture.cluster.freeze(standby);
+    const { code, out, err } = await fixture.doctor();
+    fixture.cluster.thaw(standby);
     expect(code).toBe(1);
     expect(err).toContain(`prod: ${standby} has not answered yet`);
     expect(out).toMatch(
@@ -136,8 +136,8 @@ describe("sealwatch doctor", () => {
   });
 
   it("says what is wrong with an unknown token, without printing it", async () => {
-    await using world = await startWorld();
-    const { code, out } = await call(["doctor", "--config", world.config], {
+    await using fixture = await startFixture();
+    const { code, out } = await call(["doctor", "--config", fixture.config], {
       VAULT_TOKEN: "s.unknowncanary0000000000",
     });
     expect(code).toBe(1);
@@ -146,8 +146,8 @@ describe("sealwatch doctor", () => {
   });
 
   it("says which collectors are idle without a token", async () => {
-    await using world = await startWorld();
-    const { code, out } = await call(["doctor", "--config", world.config]);
+    await using fixture = await startFixture();
+    const { code, out } = await call(["doctor", "--config", fixture.config]);
     expect(code).toBe(0);
     expect(out).toMatch(/WARNING {2}token +none is configured: these collectors show nothing: raft$/mu);
   });
@@ -218,16 +218,16 @@ describe("sealwatch doctor", () => {
 
   it("finds a store that cannot be written", async () => {
     await using files = await startClusterFiles();
-    await using world = await startClusterFiles({ store: { path: join(files.directory, "missing", "s.db") } });
-    const { code, out } = await call(["doctor", "--config", world.config]);
+    await using fixture = await startClusterFiles({ store: { path: join(files.directory, "missing", "s.db") } });
+    const { code, out } = await call(["doctor", "--config", fixture.config]);
     expect(code).toBe(1);
     expect(out).toMatch(/PROBLEM {2}store +the directory \S+missing cannot be written \(ENOENT\)\n +→ create it/u);
   });
 
   it("takes one cluster by its name, and names the nearest when there is none", async () => {
-    await using world = await startWorld();
-    expect((await world.doctor("prod")).code).toBe(0);
-    expect(await world.doctor("prd")).toEqual({
+    await using fixture = await startFixture();
+    expect((await fixture.doctor("prod")).code).toBe(0);
+    expect(await fixture.doctor("prd")).toEqual({
       code: 2,
       out: "",
       err: 'sealwatch doctor: there is no cluster "prd"; did you mean "prod"?',
@@ -235,8 +235,8 @@ describe("sealwatch doctor", () => {
   });
 
   it("needs no configuration file where the environment names a server", async () => {
-    await using world = await startWorld();
-    const [node] = world.cluster.nodes;
+    await using fixture = await startFixture();
+    const [node] = fixture.cluster.nodes;
     const { out } = await call(["doctor", "--json"], { VAULT_ADDR: node?.address ?? "", VAULT_TOKEN: TOKEN });
     const rows = JSON.parse(out) as readonly ReportRow[];
     expect(rows[0]).toMatchObject({ cluster: "default", rule: "reachable", level: "ok", node: "127.0.0.1" });

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { parse, stringify } from "yaml";
 import { policyText } from "../../../src/cli/subcommands/policy.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import { settingsOf } from "../../acceptance/night-world.ts";
+import { settingsOf } from "../../acceptance/night-fixture.ts";
 import { write } from "../../troubles/operator.ts";
 
 export const CANARY_VALUE = "the-value-of-the-canary";
@@ -50,9 +50,11 @@ export async function writeClients({ configFile }, clients) {
 }
 
 /** Sets `clients`, and starts sealwatch again with the policy that it prints then. */
-export async function reconfigure(world, clients) {
-  const start = await world.stopApp();
-  await writeClients(world, clients);
-  world.env.VAULT = await world.cluster.createToken(policyText(await settingsOf(world.configFile, world.env), "all"));
+export async function reconfigure(fixture, clients) {
+  const start = await fixture.stopApp();
+  await writeClients(fixture, clients);
+  fixture.env.VAULT = await fixture.cluster.createToken(
+    policyText(await settingsOf(fixture.configFile, fixture.env), "all"),
+  );
   await start();
 }

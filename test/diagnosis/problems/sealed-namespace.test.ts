@@ -36,58 +36,58 @@ describe("sealed-namespace", () => {
     { product: "vault", lists: [0, 0, 0, 0, 0] },
     { product: "openbao", lists: [1, 0, 0, 0, 1] },
   ] as const)("is quiet and cheap on $product without namespaces", async ({ product, lists: each }) => {
-    await using world = await start(product);
-    for (const lists of each) expect(await world.poll()).toEqual({ ...QUIET, lists });
+    await using fixture = await start(product);
+    for (const lists of each) expect(await fixture.poll()).toEqual({ ...QUIET, lists });
   });
 
   it("names the topmost sealed namespace until it is unsealed, and no locked one", async () => {
-    await using world = await start();
-    world.server.setNamespace("team/sub/deep", "unsealed");
-    world.server.setNamespace("barred", "locked");
-    expect(await world.poll()).toMatchObject(QUIET);
-    world.server.setNamespace("team/sub", "sealed");
-    expect(await world.poll()).toMatchObject({ sealed: "team/sub" });
-    world.server.setNamespace("team/sub", "unsealed");
-    expect(await world.poll()).toMatchObject(QUIET);
+    await using fixture = await start();
+    fixture.server.setNamespace("team/sub/deep", "unsealed");
+    fixture.server.setNamespace("barred", "locked");
+    expect(await fixture.poll()).toMatchObject(QUIET);
+    fixture.server.setNamespace("team/sub", "sealed");
+    expect(await fixture.poll()).toMatchObject({ sealed: "team/sub" });
+    fixture.server.setNamespace("team/sub", "unsealed");
+    expect(await fixture.poll()).toMatchObject(QUIET);
   });
 
   it("names the configured namespace itself", async () => {
-    await using world = await start("openbao", "admin/");
-    world.server.setNamespace("admin", "sealed");
-    expect(await world.poll()).toMatchObject({ sealed: "admin" });
+    await using fixture = await start("openbao", "admin/");
+    fixture.server.setNamespace("admin", "sealed");
+    expect(await fixture.poll()).toMatchObject({ sealed: "admin" });
   });
 
   it("is unknown until each namespace was queried, then lists one a minute, and all again under a new leader", async () => {
-    await using world = await start();
-    for (let at = 0; at < 220; at++) world.server.setNamespace(`n${at}`, "unsealed");
-    expect(await world.poll()).toMatchObject({ lists: 200, unknown: [expect.any(String)] });
-    expect(await world.poll()).toMatchObject(QUIET);
-    for (const lists of [0, 0, 0, 1, 0]) expect(await world.poll()).toEqual({ ...QUIET, lists });
-    world.server.setNamespace("n150", "sealed");
-    world.server.seal(world.server.leader() ?? "");
-    expect(await world.poll()).toMatchObject({ sealed: "n150" });
+    await using fixture = await start();
+    for (let at = 0; at < 220; at++) fixture.server.setNamespace(`n${at}`, "unsealed");
+    expect(await fixture.poll()).toMatchObject({ lists: 200, unknown: [expect.any(String)] });
+    expect(await fixture.poll()).toMatchObject(QUIET);
+    for (const lists of [0, 0, 0, 1, 0]) expect(await fixture.poll()).toEqual({ ...QUIET, lists });
+    fixture.server.setNamespace("n150", "sealed");
+    fixture.server.seal(fixture.server.leader() ?? "");
+    expect(await fixture.poll()).toMatchObject({ sealed: "n150" });
   });
 
   it("finds a new namespace when its parent's turn comes", async () => {
-    await using world = await start();
-    world.server.setNamespace("team", "unsealed");
-    await world.poll();
-    world.server.setNamespace("team/new", "sealed");
-    await world.poll(60_000);
-    expect(await world.poll(60_000)).toMatchObject({ sealed: "team/new" });
+    await using fixture = await start();
+    fixture.server.setNamespace("team", "unsealed");
+    await fixture.poll();
+    fixture.server.setNamespace("team/new", "sealed");
+    await fixture.poll(60_000);
+    expect(await fixture.poll(60_000)).toMatchObject({ sealed: "team/new" });
   });
 
   it("says nothing to a token whose policy has no rule for namespaces, and does not keep querying", async () => {
-    await using world = await start();
-    world.server.policy("s.reader", DIAGNOSIS_POLICY.filter(isRequired));
-    for (const lists of [1, 0]) expect(await world.poll()).toEqual({ ...QUIET, lists });
+    await using fixture = await start();
+    fixture.server.policy("s.reader", DIAGNOSIS_POLICY.filter(isRequired));
+    for (const lists of [1, 0]) expect(await fixture.poll()).toEqual({ ...QUIET, lists });
   });
 
   it("is unknown when the token loses sight of namespaces that it saw", async () => {
-    await using world = await start();
-    world.server.setNamespace("team", "sealed");
-    await world.poll();
-    world.server.policy("s.reader", []);
-    expect((await world.poll(120_000)).unknown).toEqual([expect.stringContaining('path "sys/namespaces/"')]);
+    await using fixture = await start();
+    fixture.server.setNamespace("team", "sealed");
+    await fixture.poll();
+    fixture.server.policy("s.reader", []);
+    expect((await fixture.poll(120_000)).unknown).toEqual([expect.stringContaining('path "sys/namespaces/"')]);
   });
 });

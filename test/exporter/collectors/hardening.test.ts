@@ -11,16 +11,16 @@ import { samplesOf } from "../scrape.ts";
 function start(change: Partial<Evidence> = {}) {
   const time = createManualTime();
   const cluster = fakeCluster({ nodes: [{ name: "vault-0", state: "active" }] });
-  const world = { reads: 0, destinations: [BUCKET] };
+  const fixture = { reads: 0, destinations: [BUCKET] };
   const collector = createHardeningCollector({
     ...time,
     clusters: [cluster],
     interval: 6 * HOUR,
     read: async () => {
-      world.reads++;
+      fixture.reads++;
       return await Promise.resolve({ ...HARDENED, ...change });
     },
-    destinations: () => world.destinations,
+    destinations: () => fixture.destinations,
     logger: silentLogger,
   });
   collector.background?.start();
@@ -28,7 +28,7 @@ function start(change: Partial<Evidence> = {}) {
     const ones = (await samplesOf(cluster, collector)).matchAll(/point="(.+)",state="(.+)"\} 1$/gmu);
     return Object.fromEntries([...ones].map(([, point = "", state]) => [point, state]));
   };
-  return { time, world, states, [Symbol.asyncDispose]: async () => await collector.background?.stop() };
+  return { time, fixture, states, [Symbol.asyncDispose]: async () => await collector.background?.stop() };
 }
 
 describe("the collector hardening", () => {
@@ -50,11 +50,11 @@ describe("the collector hardening", () => {
     await using started = start();
 
     await started.time.advance(6 * HOUR);
-    expect(started.world.reads).toBe(1);
+    expect(started.fixture.reads).toBe(1);
     expect(await started.states()).toMatchObject({ "snapshots-elsewhere": "bad" });
 
     await started.time.advance(60_000);
-    expect(started.world.reads).toBe(2);
+    expect(started.fixture.reads).toBe(2);
   });
 
   it("tries again after five minutes when the active node reported nothing", async () => {
@@ -63,6 +63,6 @@ describe("the collector hardening", () => {
 
     await started.time.advance(6 * 60_000);
 
-    expect(started.world.reads).toBe(2);
+    expect(started.fixture.reads).toBe(2);
   });
 });

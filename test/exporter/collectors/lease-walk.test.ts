@@ -12,7 +12,7 @@ const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 const LEASES = { "database/creds/app/": 5, "auth/token/create/": 2, "auth/userpass/login/alice/": 3 };
 
-function world(cluster: FakeCluster, maxRequests = 1000) {
+function createFixture(cluster: FakeCluster, maxRequests = 1000) {
   const time = createManualTime();
   const settings = { interval: HOUR_MS, requestsPerSecond: 100, maxRequests, maxDepth: 4, maxLatency: 3 };
   const lock = createMemoryStore().timedLock;
@@ -24,7 +24,7 @@ function world(cluster: FakeCluster, maxRequests = 1000) {
 describe("lease-walk collector", () => {
   it("says only that it has not walked before the first walk", async () => {
     const cluster = clusterWith(LEASES);
-    const { collector } = world(cluster);
+    const { collector } = createFixture(cluster);
 
     expect(await samplesOf(cluster, collector)).toBe(`sealwatch_lease_walk_walker{vault_cluster="prod"} 0`);
     await collector.background?.stop();
@@ -32,7 +32,7 @@ describe("lease-walk collector", () => {
 
   it("writes what the last walks found, and sends no request in a scrape", async () => {
     const cluster = clusterWith(LEASES);
-    const { collector, advance } = world(cluster);
+    const { collector, advance } = createFixture(cluster);
     await advance(MINUTE_MS + 1000);
     const calls = cluster.calls.length;
 
@@ -59,7 +59,7 @@ sealwatch_lease_walk_walker{vault_cluster="prod"} 1`,
 
   it("calls exactly what its policy permits", async () => {
     const cluster = clusterWith(LEASES);
-    const { collector, advance } = world(cluster);
+    const { collector, advance } = createFixture(cluster);
 
     await advance(2 * MINUTE_MS);
 
@@ -73,7 +73,7 @@ sealwatch_lease_walk_walker{vault_cluster="prod"} 1`,
 
   it("says why a walk ended early, without calling a limit of ours a failure", async () => {
     const cluster = clusterWith(LEASES);
-    const { collector, advance } = world(cluster, 3);
+    const { collector, advance } = createFixture(cluster, 3);
     await advance(2 * MINUTE_MS);
 
     const { samples, reason } = await outcomeOf(cluster, collector);
@@ -87,7 +87,7 @@ sealwatch_lease_walk_walker{vault_cluster="prod"} 1`,
 
   it("fails as long as the last walk ended by a call that failed", async () => {
     const cluster = clusterWith(LEASES, { "sys/mounts": "denied" });
-    const { collector, advance } = world(cluster);
+    const { collector, advance } = createFixture(cluster);
     await advance(2 * MINUTE_MS);
 
     const { samples, reason } = await outcomeOf(cluster, collector);
@@ -104,7 +104,7 @@ sealwatch_lease_walk_walker{vault_cluster="prod"} 1`,
       "sys/mounts": { data: table },
       "sys/auth": { data: {} },
     });
-    const { collector, advance } = world(cluster);
+    const { collector, advance } = createFixture(cluster);
     await advance(2 * MINUTE_MS);
 
     const lines = (await samplesOf(cluster, collector)).split("\n");

@@ -12,17 +12,17 @@ const HOUR_MS = 3_600_000;
 const MINUTE_MS = 60_000;
 const settings = { interval: HOUR_MS, requestsPerSecond: 100, maxRequests: 100, maxDepth: 4, maxLatency: 3 };
 
-type World = { readonly time: ManualTime; readonly lock: TimedLock };
+type Fixture = { readonly time: ManualTime; readonly lock: TimedLock };
 
-const world = (): World => ({ time: createManualTime(), lock: createMemoryStore().timedLock });
+const createFixture = (): Fixture => ({ time: createManualTime(), lock: createMemoryStore().timedLock });
 
-function walkerOf({ time, lock }: World, cluster: VaultCluster): LeaseWalker {
+function walkerOf({ time, lock }: Fixture, cluster: VaultCluster): LeaseWalker {
   return createLeaseWalker({ ...time, cluster, lock, settings });
 }
 
 describe("createLeaseWalker", () => {
   it("walks a minute after the start and then once an interval, and keeps what it found between walks", async () => {
-    const { time, lock } = world();
+    const { time, lock } = createFixture();
     const cluster = clusterWith({ "database/creds/app/": 5 });
     const walker = walkerOf({ time, lock }, cluster);
     walker.start();
@@ -46,7 +46,7 @@ describe("createLeaseWalker", () => {
     { reason: "unreachable", walks: 2 },
     { reason: "timeout", walks: 1 },
   ])("walks $walks times in ten minutes when every walk ends as $reason", async ({ reason, walks }) => {
-    const { time, lock } = world();
+    const { time, lock } = createFixture();
     const cluster = clusterWith({}, { "sys/leases/lookup/database/?list=true": reason });
     const walker = walkerOf({ time, lock }, cluster);
     walker.start();
@@ -58,7 +58,7 @@ describe("createLeaseWalker", () => {
   });
 
   it("counts the largest mount last, so that the others are counted when it is stopped there", async () => {
-    const { time, lock } = world();
+    const { time, lock } = createFixture();
     const cluster = clusterWith({ "database/creds/app/": 50, "auth/token/create/": 3, "auth/userpass/login/bob/": 4 });
     const walker = walkerOf({ time, lock }, cluster);
     walker.start();
@@ -75,7 +75,7 @@ describe("createLeaseWalker", () => {
   });
 
   it("does not walk each time in a program that crashes and is started again and again", async () => {
-    const { time, lock } = world();
+    const { time, lock } = createFixture();
     const cluster = clusterWith({ "database/creds/app/": 5 });
     const lists: number[] = [];
     for (let life = 0; life < 30; life++) {
@@ -95,7 +95,7 @@ describe("createLeaseWalker", () => {
   });
 
   it("tries again after a minute when nobody leads, and says why", async () => {
-    const { time, lock } = world();
+    const { time, lock } = createFixture();
     const walker = walkerOf({ time, lock }, fakeCluster({ nodes: [{ name: "vault-0", state: "standby" }] }));
     walker.start();
 
@@ -110,7 +110,7 @@ describe("createLeaseWalker", () => {
   });
 
   it("sends the token to no stranger that calls itself active", async () => {
-    const { time, lock } = world();
+    const { time, lock } = createFixture();
     const stranger = { name: "vault-1", state: "active" as const, health: { clusterId: "another" } };
     const cluster = fakeCluster({
       nodes: [{ name: "vault-0", state: "standby" }, stranger, { name: "vault-2", state: "standby" }],
@@ -126,7 +126,7 @@ describe("createLeaseWalker", () => {
   });
 
   it("says in the log how each walk ended, once", async () => {
-    const { time, lock } = world();
+    const { time, lock } = createFixture();
     const { logger, entries } = recordingLogger();
     const cluster = clusterWith({}, { "sys/leases/lookup/database/?list=true": "denied" });
     const walker = createLeaseWalker({ ...time, cluster, lock, settings, logger });
@@ -144,7 +144,7 @@ describe("createLeaseWalker", () => {
 
 describe("several replicas", () => {
   it("have one walker, and the next as soon as it stops, which walks when the interval is over", async () => {
-    const { time, lock } = world();
+    const { time, lock } = createFixture();
     const cluster = clusterWith({ "database/creds/app/": 5 });
     const [first, second] = [walkerOf({ time, lock }, cluster), walkerOf({ time, lock }, cluster)];
     first.start();
@@ -165,7 +165,7 @@ describe("several replicas", () => {
   });
 
   it("have another walker after one that was lost without notice, within twice the lock's life", async () => {
-    const { time, lock } = world();
+    const { time, lock } = createFixture();
     const cluster = clusterWith({});
     await lock.acquire("lease-walk/prod", { at: time.clock.now() + MINUTE_MS - 1, ttlMs: LOCK_TTL_MS });
     const walker = walkerOf({ time, lock }, cluster);
@@ -180,7 +180,7 @@ describe("several replicas", () => {
   });
 
   it("forget what they knew when another took over while they were stopped", async () => {
-    const { time, lock } = world();
+    const { time, lock } = createFixture();
     const cluster = clusterWith({ "database/creds/app/": 5 });
     const walker = walkerOf({ time, lock }, cluster);
     walker.start();
@@ -196,7 +196,7 @@ describe("several replicas", () => {
   });
 
   it("do not walk while the store cannot say who walks", async () => {
-    const { time, lock } = world();
+    const { time, lock } = createFixture();
     const cluster = clusterWith({});
     let away = true;
     const acquire: TimedLock["acquire"] = async (name, at) => {

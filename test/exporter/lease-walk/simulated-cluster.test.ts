@@ -15,9 +15,9 @@ const IDS = [
   "auth/userpass/login/bob/h1",
 ];
 
-type World = AsyncDisposable & { readonly server: SimulatedCluster; readonly walk: () => Promise<Walk> };
+type Fixture = AsyncDisposable & { readonly server: SimulatedCluster; readonly walk: () => Promise<Walk> };
 
-async function start(options: { readonly product?: "vault" } = {}): Promise<World> {
+async function start(options: { readonly product?: "vault" } = {}): Promise<Fixture> {
   const server = await startSimulatedCluster({ clock: systemClock, ...options });
   server.setLeases({ total: IDS.length, irrevocable: {}, ids: IDS });
   server.policy("s.walker", createLeaseWalkCollector().policy);
@@ -57,42 +57,42 @@ const lists = ({ calls }: SimulatedCluster) => calls.filter(({ path }) => path.s
 
 describe("a walk over real sockets", () => {
   it("counts every lease, at the active node alone, with exactly the policy of the collector", async () => {
-    await using world = await start();
+    await using fixture = await start();
 
-    const { mounts, shortfall } = await world.walk();
+    const { mounts, shortfall } = await fixture.walk();
 
     expect(shortfall).toBeUndefined();
     const counted = Object.fromEntries([...mounts].map(([mount, { leases }]) => [mount, leases]));
     expect(counted).toMatchObject({ "database/": 5000, "auth/token/": 1, "auth/userpass/": 2, "auth/approle/": 0 });
-    expect(new Set(lists(world.server).map(({ node }) => node))).toEqual(new Set([world.server.leader()]));
+    expect(new Set(lists(fixture.server).map(({ node }) => node))).toEqual(new Set([fixture.server.leader()]));
   });
 
   it.each([
     { name: "a connection that breaks off", fault: "drop-before" as const, reason: "unreachable" },
     { name: "an error of the server", fault: "500" as const, reason: "server-error" },
   ])("ends at $name, and requests nothing more", async ({ fault, reason }) => {
-    await using world = await start();
-    world.server.failNext(`${LOOKUP}auth/userpass/`, fault);
+    await using fixture = await start();
+    fixture.server.failNext(`${LOOKUP}auth/userpass/`, fault);
 
-    const { shortfall } = await world.walk();
+    const { shortfall } = await fixture.walk();
 
     expect(shortfall).toMatchObject({ reason });
-    expect(lists(world.server).at(-1)?.path).toBe(`${LOOKUP}auth/userpass/`);
+    expect(lists(fixture.server).at(-1)?.path).toBe(`${LOOKUP}auth/userpass/`);
   });
 
   it("does not begin where nobody leads", async () => {
-    await using world = await start();
-    for (const name of ["vault-0", "vault-1"]) world.server.seal(name);
+    await using fixture = await start();
+    for (const name of ["vault-0", "vault-1"]) fixture.server.seal(name);
 
-    expect(await world.walk()).toMatchObject({ requests: 0, shortfall: { reason: "no-leader" } });
-    expect(lists(world.server)).toEqual([]);
+    expect(await fixture.walk()).toMatchObject({ requests: 0, shortfall: { reason: "no-leader" } });
+    expect(lists(fixture.server)).toEqual([]);
   });
 
   it("says what the policy lacks", async () => {
-    await using world = await start({ product: "vault" });
-    world.server.policy("s.walker", [{ path: "sys/mounts", capabilities: ["read"] }]);
+    await using fixture = await start({ product: "vault" });
+    fixture.server.policy("s.walker", [{ path: "sys/mounts", capabilities: ["read"] }]);
 
-    expect(await world.walk()).toMatchObject({
+    expect(await fixture.walk()).toMatchObject({
       requests: 0,
       shortfall: { reason: "denied", message: expect.stringContaining(`path "sys/auth" { capabilities = ["read"] }`) },
     });

@@ -14,14 +14,14 @@ it.each([
 ] as const)(
   "with the mode %s and without %j, nodes that give no metrics show their state",
   async (mode, exclude, shown) => {
-    await using world = await nativeCluster([
+    await using fixture = await nativeCluster([
       { state: "active", metrics: own },
       { state: "standby", metrics: refuse },
       { state: "sealed", metrics: refuse },
       { state: "standby", metrics: own, clusterId: "another" },
     ]);
 
-    const { native } = await readPage([world.cluster], { mode, exclude });
+    const { native } = await readPage([fixture.cluster], { mode, exclude });
 
     expect(() => readStrictly(native)).not.toThrow();
     const series = /^vault_core_(\w+)\{vault_cluster="prod",vault_node="vault-(\d)",cluster="c"\}/u;

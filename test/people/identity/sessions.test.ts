@@ -10,29 +10,29 @@ const VERIFIER = "v".repeat(43);
 const CHALLENGE = createHash("sha256").update(VERIFIER).digest("base64url");
 
 function start(key = "k".repeat(32)) {
-  const world = { now: Date.UTC(2026, 0, 1), key };
+  const fixture = { now: Date.UTC(2026, 0, 1), key };
   const [texts, used] = [new Map<string, string>(), new Set<string>()];
   const sessions = createSessions({
-    readKey: async () => new Secret(world.key),
+    readKey: async () => new Secret(fixture.key),
     lengthMs: HOUR,
-    clock: { now: () => world.now },
+    clock: { now: () => fixture.now },
     memory: {
       get: async (name) => texts.get(name),
       put: async (name, text) => void texts.set(name, text),
       first: async (name) => !used.has(name) && Boolean(used.add(name)),
     },
   });
-  return { world, sessions, texts, session: sessions.begin(BOB) };
+  return { fixture, sessions, texts, session: sessions.begin(BOB) };
 }
 
 describe("a session's token", () => {
   it("works until the session's length is over", async () => {
-    const { world, sessions, session } = start();
+    const { fixture, sessions, session } = start();
     const token = await sessions.write("browser", session);
 
-    world.now += HOUR - 1000;
+    fixture.now += HOUR - 1000;
     expect(await sessions.read("browser", token)).toEqual(session);
-    world.now += 1000;
+    fixture.now += 1000;
     await expect(sessions.read("browser", token)).rejects.toThrow("it has expired");
   });
 
@@ -87,11 +87,11 @@ describe("a terminal's code", () => {
   });
 
   it("works in no other terminal, and not after five minutes", async () => {
-    const { world, sessions, session } = start();
+    const { fixture, sessions, session } = start();
     const code = await sessions.offerCode(session, CHALLENGE);
 
     await expect(sessions.redeemCode(code, "w".repeat(43))).rejects.toThrow("another terminal");
-    world.now += 5 * 60_000;
+    fixture.now += 5 * 60_000;
     await expect(sessions.redeemCode(code, VERIFIER)).rejects.toThrow("expired");
   });
 });
@@ -110,12 +110,12 @@ describe("the end of a session", () => {
   });
 
   it("by a restore reaches every earlier session, and no later one", async () => {
-    const { world, sessions, texts, session } = start();
+    const { fixture, sessions, texts, session } = start();
     const use = async (held: typeof session) => await sessions.read("browser", await sessions.write("browser", held));
     const ofVersionOne = { ...session, beganAt: undefined };
     expect(await use(ofVersionOne)).toEqual(ofVersionOne);
 
-    await endAllSessions({ put: async (key, text) => void texts.set(key, text) }, (world.now += 1));
+    await endAllSessions({ put: async (key, text) => void texts.set(key, text) }, (fixture.now += 1));
 
     for (const earlier of [session, ofVersionOne]) await expect(use(earlier)).rejects.toThrow("restored");
     expect((await use(sessions.begin(BOB))).identity).toEqual(BOB);

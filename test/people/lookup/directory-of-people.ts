@@ -22,7 +22,7 @@ export type FakeSlack = {
 };
 
 /** People as the program has them, over a Slack in memory. */
-export type PeopleWorld = {
+export type PeopleFixture = {
   readonly people: People;
   readonly slack: FakeSlack;
   readonly logs: readonly (readonly [string, string, LogFacts])[];
@@ -35,7 +35,7 @@ export type PeopleWorld = {
 };
 
 /** Makes people of a configuration. Tokens are their own subject: `sub alice groups=a,b` is verified as it reads. */
-export function openPeopleWorld(access: unknown, { hasSlack = true, keepsUnreadGroups = false } = {}): PeopleWorld {
+export function openPeopleFixture(access: unknown, { hasSlack = true, keepsUnreadGroups = false } = {}): PeopleFixture {
   let config = Access.parse(access);
   let now = T0;
   let shift = 0;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import fc from "fast-check";
 import type { Actor } from "../../../src/people/access/person.ts";
-import { openPeopleWorld, type PeopleWorld } from "./directory-of-people.ts";
+import { openPeopleFixture, type PeopleFixture } from "./directory-of-people.ts";
 
 const RUNS = 10_000;
 
@@ -103,18 +103,18 @@ class Truth {
   }
 }
 
-async function click(world: PeopleWorld, who: Member | "terminal"): Promise<Actor> {
-  return who === "terminal" ? await world.people.byTerminal("alice") : await world.people.bySlack(who);
+async function click(fixture: PeopleFixture, who: Member | "terminal"): Promise<Actor> {
+  return who === "terminal" ? await fixture.people.byTerminal("alice") : await fixture.people.bySlack(who);
 }
 
 /** Carries out steps; gives how often somebody held something by a group, and throws where they must not. */
 async function carryOut(steps: readonly Step[]): Promise<number> {
-  const world = openPeopleWorld(access);
+  const fixture = openPeopleFixture(access);
   const truth = new Truth();
-  note(world, truth);
+  note(fixture, truth);
   let held = 0;
   for (const each of steps) {
-    const { slack } = world;
+    const { slack } = fixture;
     if (each.type === "membership") {
       const members = slack.groups.get(each.group) ?? new Set();
       slack.groups.set(each.group, members);
@@ -124,20 +124,20 @@ async function carryOut(steps: readonly Step[]): Promise<number> {
     else if (each.type === "slack") {
       slack.down = each.down;
       slack.takesMs = each.takesMs;
-    } else if (each.type === "pass") world.pass(each.ms);
-    else if (each.type === "setClock") world.setClock(each.ms);
-    note(world, truth);
+    } else if (each.type === "pass") fixture.pass(each.ms);
+    else if (each.type === "setClock") fixture.setClock(each.ms);
+    note(fixture, truth);
     if (each.type !== "click") continue;
     const { who } = each;
-    for (const actor of await Promise.all(Array.from({ length: each.times }, async () => await click(world, who))))
-      held += checkActor(actor, who === "terminal" ? "U0ALICE" : who, world.now(), truth);
-    note(world, truth);
+    for (const actor of await Promise.all(Array.from({ length: each.times }, async () => await click(fixture, who))))
+      held += checkActor(actor, who === "terminal" ? "U0ALICE" : who, fixture.now(), truth);
+    note(fixture, truth);
   }
   return held;
 }
 
 /** Slack provides data only while it responds. */
-function note({ slack, now }: PeopleWorld, truth: Truth): void {
+function note({ slack, now }: PeopleFixture, truth: Truth): void {
   for (const member of MEMBERS) {
     truth.note(member, !slack.down && (slack.accounts.get(member) ?? "member") === "member", now());
     for (const group of ["S0DBA", "S0OPS"] as const)

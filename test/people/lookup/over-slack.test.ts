@@ -10,7 +10,7 @@ import { ACTIONS } from "../../../src/slack/ids.ts";
 import { createSlackDirectory } from "../../../src/slack/user-groups.ts";
 import { recordingLogger } from "../../app/recording-logger.ts";
 import { gateOpened, started } from "../../slack/timeline.ts";
-import { BOT_TOKEN, byKey, CHANNEL, openWorld, textOf } from "../../slack/world.ts";
+import { BOT_TOKEN, byKey, CHANNEL, openBotFixture, textOf } from "../../slack/fixture.ts";
 
 /*
  * People as the program makes them, over a Slack on a real socket. Only the clock is the tests'.
@@ -57,60 +57,60 @@ async function open(parts: Partial<SlackStandInOptions> = {}) {
 
 describe("people over Slack", () => {
   it("lose a role within a minute after they left the user group", async () => {
-    await using world = await open();
-    expect(await world.people.bySlack("U0DAVE")).toMatchObject({ role: "approver", groups: ["dba"] });
-    world.slack.setUserGroup(dba());
-    world.pass(60_000);
-    expect(await world.people.bySlack("U0DAVE")).toMatchObject({ role: undefined, groups: [] });
+    await using fixture = await open();
+    expect(await fixture.people.bySlack("U0DAVE")).toMatchObject({ role: "approver", groups: ["dba"] });
+    fixture.slack.setUserGroup(dba());
+    fixture.pass(60_000);
+    expect(await fixture.people.bySlack("U0DAVE")).toMatchObject({ role: undefined, groups: [] });
   });
 
   it("lose it within a minute after their account was deactivated", async () => {
-    await using world = await open();
-    expect((await world.people.bySlack("U0DAVE")).role).toBe("approver");
-    world.slack.changeUser("U0DAVE", { account: "deactivated" });
-    world.pass(60_000);
-    expect((await world.people.bySlack("U0DAVE")).role).toBeUndefined();
+    await using fixture = await open();
+    expect((await fixture.people.bySlack("U0DAVE")).role).toBe("approver");
+    fixture.slack.changeUser("U0DAVE", { account: "deactivated" });
+    fixture.pass(60_000);
+    expect((await fixture.people.bySlack("U0DAVE")).role).toBeUndefined();
   });
 
   it("lose it a minute after Slack began to refuse, and have it for that minute", async () => {
-    await using world = await open();
-    await world.people.bySlack("U0DAVE");
+    await using fixture = await open();
+    await fixture.people.bySlack("U0DAVE");
     const refuse = (): void => {
       for (const method of ["usergroups.list", "users.info"])
-        world.slack.failNext(method, { status: 429, retryAfter: 60 });
+        fixture.slack.failNext(method, { status: 429, retryAfter: 60 });
     };
-    world.pass(60_000);
+    fixture.pass(60_000);
     refuse();
-    expect((await world.people.bySlack("U0DAVE")).role).toBe("approver");
-    world.pass(5001);
+    expect((await fixture.people.bySlack("U0DAVE")).role).toBe("approver");
+    fixture.pass(5001);
     refuse();
-    const dave = await world.people.bySlack("U0DAVE");
+    const dave = await fixture.people.bySlack("U0DAVE");
     expect(dave.role).toBeUndefined();
     expect(dave.standing?.untold).toEqual([
       "whether they are in group dba could not be read from Slack since 2026-11-22 12:01:00 UTC (rate-limited)",
     ]);
-    world.pass(5001);
-    expect((await world.people.bySlack("U0DAVE")).role).toBe("approver");
+    fixture.pass(5001);
+    expect((await fixture.people.bySlack("U0DAVE")).role).toBe("approver");
   });
 
   it("are those that are listed on a plan without user groups, and the log says so once", async () => {
-    await using world = await open({ plan: "free" });
+    await using fixture = await open({ plan: "free" });
     for (let click = 0; click < 3; click++) {
-      expect((await world.people.bySlack("U0ALICE")).role).toBe("responder");
-      expect((await world.people.bySlack("U0DAVE")).role).toBeUndefined();
-      world.pass(6000);
+      expect((await fixture.people.bySlack("U0ALICE")).role).toBe("responder");
+      expect((await fixture.people.bySlack("U0DAVE")).role).toBeUndefined();
+      fixture.pass(6000);
     }
-    expect(world.logs.map(([, message]) => message)).toEqual([
+    expect(fixture.logs.map(([, message]) => message)).toEqual([
       "this slack workspace's plan has no user groups; only people who are listed hold roles",
       "cannot read user groups or accounts from slack; roles that depend on them are not granted",
     ]);
   });
 
   it("are fetched in few calls: many clicks in half a minute take four", async () => {
-    await using world = await open();
-    await Promise.all(Array.from({ length: 50 }, async () => await world.people.bySlack("U0DAVE")));
-    for (let click = 0; click < 50; click++) await world.people.bySlack("U0DAVE");
-    const calls = world.slack.payloads().map(({ via }) => via);
+    await using fixture = await open();
+    await Promise.all(Array.from({ length: 50 }, async () => await fixture.people.bySlack("U0DAVE")));
+    for (let click = 0; click < 50; click++) await fixture.people.bySlack("U0DAVE");
+    const calls = fixture.slack.payloads().map(({ via }) => via);
     expect(calls.sort()).toEqual(["auth.test", "usergroups.list", "usergroups.users.list", "users.info"]);
   });
 });
@@ -122,26 +122,26 @@ describe("a gate in Slack", () => {
       if (held.people === undefined) throw new Error("nobody is known yet");
       return held.people;
     };
-    await using world = await openWorld({
+    await using fixture = await openBotFixture({
       identify: async (slackId) => await people().bySlack(slackId),
       approvers: async (gate) => await slackApprovers(people(), gate),
     });
-    world.slack.setUserGroup(dba("U0DAVE"));
-    const { people: made, pass } = peopleOver(world.slack);
+    fixture.slack.setUserGroup(dba("U0DAVE"));
+    const { people: made, pass } = peopleOver(fixture.slack);
     held.people = made;
-    world.runs.append("R1", started("R1"), ...gateOpened());
-    await world.bot.idle();
-    const gate = world.slack.messages().find(byKey("run:R1/gate:step_down.1"));
+    fixture.runs.append("R1", started("R1"), ...gateOpened());
+    await fixture.bot.idle();
+    const gate = fixture.slack.messages().find(byKey("run:R1/gate:step_down.1"));
     expect(textOf(gate)).toContain("<@U0DAVE>");
     expect(textOf(gate)).not.toContain("<@U0ALICE>");
 
-    await world.slack.as("U0DAVE").click(gate ?? "", ACTIONS.approve);
-    await world.bot.idle();
-    world.slack.setUserGroup(dba());
+    await fixture.slack.as("U0DAVE").click(gate ?? "", ACTIONS.approve);
+    await fixture.bot.idle();
+    fixture.slack.setUserGroup(dba());
     pass(30_001);
-    await world.slack.as("U0DAVE").click(gate ?? "", ACTIONS.approve);
-    await world.bot.idle();
-    const roles = world.runs.asked.map(({ by }: RunRequest) => [by.id, by.role, by.groups]);
+    await fixture.slack.as("U0DAVE").click(gate ?? "", ACTIONS.approve);
+    await fixture.bot.idle();
+    const roles = fixture.runs.asked.map(({ by }: RunRequest) => [by.id, by.role, by.groups]);
     expect(roles).toEqual([
       ["slack:U0DAVE", "approver", ["dba"]],
       ["slack:U0DAVE", undefined, []],

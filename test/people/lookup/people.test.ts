@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { Secret } from "../../../src/lib/secret.ts";
 import { whyNot, type Actor } from "../../../src/people/access/person.ts";
-import { openPeopleWorld, type PeopleWorld } from "./directory-of-people.ts";
+import { openPeopleFixture, type PeopleFixture } from "./directory-of-people.ts";
 
 const listed = {
   people: [
@@ -15,13 +15,13 @@ const listed = {
 const oidc = { issuer: "https://issuer.example", audience: "sealwatch" };
 const dba = { name: "dba", role: "approver", slackUserGroup: "S0DBA" };
 
-const inDba = (world: PeopleWorld, ...members: readonly string[]): void =>
-  void world.slack.groups.set("S0DBA", new Set(members));
+const inDba = (fixture: PeopleFixture, ...members: readonly string[]): void =>
+  void fixture.slack.groups.set("S0DBA", new Set(members));
 
 const standingOf = ({ standing }: Actor): readonly string[] => standing?.untold ?? [];
 
 describe("createPeople with a list", () => {
-  const { people } = openPeopleWorld(listed);
+  const { people } = openPeopleFixture(listed);
 
   it.each([
     { name: "a Slack member", actor: people.bySlack("U0STRANGER"), id: "slack:U0STRANGER", shown: "U0STRANGER" },
@@ -55,27 +55,27 @@ describe("createPeople with a list", () => {
   });
 
   it("goes by the list of this moment: a role that was taken away is gone at the next click", async () => {
-    const world = openPeopleWorld(listed);
-    expect((await world.people.bySlack("U0BOB")).role).toBe("approver");
-    world.configure({ people: listed.people.filter(({ name }) => name !== "bob") });
-    expect((await world.people.bySlack("U0BOB")).role).toBeUndefined();
+    const fixture = openPeopleFixture(listed);
+    expect((await fixture.people.bySlack("U0BOB")).role).toBe("approver");
+    fixture.configure({ people: listed.people.filter(({ name }) => name !== "bob") });
+    expect((await fixture.people.bySlack("U0BOB")).role).toBeUndefined();
   });
 
   it("sends no request to Slack, and works without any Slack", async () => {
-    const world = openPeopleWorld(listed);
-    expect((await world.people.byTerminal("alice-laptop")).role).toBe("responder");
-    expect((await world.people.bySlack("U0ALICE")).role).toBe("responder");
-    expect(await world.people.slackIds({ role: "approver" })).toEqual(["U0BOB"]);
-    expect(world.slack.asked).toEqual([]);
-    const without = openPeopleWorld(listed, { hasSlack: false });
+    const fixture = openPeopleFixture(listed);
+    expect((await fixture.people.byTerminal("alice-laptop")).role).toBe("responder");
+    expect((await fixture.people.bySlack("U0ALICE")).role).toBe("responder");
+    expect(await fixture.people.slackIds({ role: "approver" })).toEqual(["U0BOB"]);
+    expect(fixture.slack.asked).toEqual([]);
+    const without = openPeopleFixture(listed, { hasSlack: false });
     expect((await without.people.bySlack("U0BOB")).role).toBe("approver");
   });
 
   it("gives listed roles while Slack is unreachable: only what Slack alone gives depends on it", async () => {
-    const world = openPeopleWorld({ ...listed, groups: [dba] });
-    world.slack.down = true;
-    expect((await world.people.bySlack("U0BOB")).role).toBe("approver");
-    expect((await world.people.bySlack("U0ALICE")).role).toBe("responder");
+    const fixture = openPeopleFixture({ ...listed, groups: [dba] });
+    fixture.slack.down = true;
+    expect((await fixture.people.bySlack("U0BOB")).role).toBe("approver");
+    expect((await fixture.people.bySlack("U0ALICE")).role).toBe("responder");
   });
 });
 
@@ -89,9 +89,9 @@ describe("one human, one id", () => {
     groups: [dba, { name: "ops", role: "admin", claim: { value: "vault-ops" } }],
     oidc,
   };
-  const world = openPeopleWorld(access);
-  inDba(world, "U0ALICE", "U0BOB", "U0STRANGER");
-  const { people } = world;
+  const fixture = openPeopleFixture(access);
+  inDba(fixture, "U0ALICE", "U0BOB", "U0STRANGER");
+  const { people } = fixture;
   const token = (text: string): Secret => new Secret(text);
 
   it.each([
@@ -135,7 +135,7 @@ describe("one human, one id", () => {
   });
 
   it("takes e-mail addresses as they are meant, whatever their capitals", async () => {
-    const mail = openPeopleWorld({
+    const mail = openPeopleFixture({
       people: [{ name: "alice", role: "approver", oidc: "Alice@Example.com" }],
       oidc: { ...oidc, subjectClaim: "email" },
     });
@@ -143,7 +143,7 @@ describe("one human, one id", () => {
   });
 
   it("gives roles by claims to people who are not listed where only tokens make members", async () => {
-    const tokens = openPeopleWorld({
+    const tokens = openPeopleFixture({
       groups: [{ name: "ops", role: "approver", claim: { value: "vault-ops" } }],
       oidc,
     });
@@ -156,7 +156,7 @@ describe("one human, one id", () => {
   });
 
   it("refuses tokens where no issuer is configured", async () => {
-    await expect(openPeopleWorld(listed).people.byIdToken(token("sub alice"))).rejects.toMatchObject({
+    await expect(openPeopleFixture(listed).people.byIdToken(token("sub alice"))).rejects.toMatchObject({
       reason: "refused",
       message:
         "cannot tell who you are by an ID token: no issuer is configured; write it under access.oidc, or omit the token",
@@ -166,29 +166,29 @@ describe("one human, one id", () => {
 
 describe("createPeople with Slack user groups", () => {
   it("takes a role away within a minute of the removal, and never later, while Slack answers", async () => {
-    const world = openPeopleWorld({ groups: [dba] });
-    inDba(world, "U0BOB");
-    expect((await world.people.bySlack("U0BOB")).role).toBe("approver");
-    inDba(world);
-    const removedAt = world.now();
+    const fixture = openPeopleFixture({ groups: [dba] });
+    inDba(fixture, "U0BOB");
+    expect((await fixture.people.bySlack("U0BOB")).role).toBe("approver");
+    inDba(fixture);
+    const removedAt = fixture.now();
     let lastHeld = removedAt;
     for (let step = 0; step < 120; step++) {
-      world.pass(1000);
-      if ((await world.people.bySlack("U0BOB")).role !== undefined) lastHeld = world.now();
+      fixture.pass(1000);
+      if ((await fixture.people.bySlack("U0BOB")).role !== undefined) lastHeld = fixture.now();
     }
     expect(lastHeld - removedAt).toBeLessThanOrEqual(60_000);
     expect(lastHeld - removedAt).toBe(30_000);
   });
 
   it("takes it away after a minute at most when Slack falls silent, and says since when", async () => {
-    const world = openPeopleWorld({ groups: [dba] });
-    inDba(world, "U0BOB");
-    await world.people.bySlack("U0BOB");
-    world.slack.down = true;
-    world.pass(60_000);
-    expect((await world.people.bySlack("U0BOB")).role).toBe("approver");
-    world.pass(1);
-    const bob = await world.people.bySlack("U0BOB");
+    const fixture = openPeopleFixture({ groups: [dba] });
+    inDba(fixture, "U0BOB");
+    await fixture.people.bySlack("U0BOB");
+    fixture.slack.down = true;
+    fixture.pass(60_000);
+    expect((await fixture.people.bySlack("U0BOB")).role).toBe("approver");
+    fixture.pass(1);
+    const bob = await fixture.people.bySlack("U0BOB");
     expect(bob).toMatchObject({ role: undefined, groups: [] });
     expect(whyNot(bob, { verb: "approve", role: "approver" })).toBe(
       "U0BOB may not approve; the role approver is needed; U0BOB has no role; whether they are in group dba could not be read from Slack since 2026-11-22 12:01:00 UTC (unreachable)",
@@ -196,29 +196,29 @@ describe("createPeople with Slack user groups", () => {
   });
 
   it("calls people who are not listed by the name that they chose and the id that they did not", async () => {
-    const world = openPeopleWorld({ people: [{ name: "alice", role: "viewer", slack: "U0ALICE" }], groups: [dba] });
-    expect(await world.people.bySlack("U0EVE")).toMatchObject({ id: "slack:U0EVE", name: "eve (U0EVE)" });
-    expect(await world.people.bySlack("U0ALICE")).toMatchObject({ id: "alice", name: "alice" });
+    const fixture = openPeopleFixture({ people: [{ name: "alice", role: "viewer", slack: "U0ALICE" }], groups: [dba] });
+    expect(await fixture.people.bySlack("U0EVE")).toMatchObject({ id: "slack:U0EVE", name: "eve (U0EVE)" });
+    expect(await fixture.people.bySlack("U0ALICE")).toMatchObject({ id: "alice", name: "alice" });
   });
 
   it("gives it back when Slack responds again", async () => {
-    const world = openPeopleWorld({ groups: [dba] });
-    inDba(world, "U0BOB");
-    world.slack.down = true;
-    expect((await world.people.bySlack("U0BOB")).role).toBeUndefined();
-    world.slack.down = false;
-    world.pass(5001);
-    expect((await world.people.bySlack("U0BOB")).role).toBe("approver");
+    const fixture = openPeopleFixture({ groups: [dba] });
+    inDba(fixture, "U0BOB");
+    fixture.slack.down = true;
+    expect((await fixture.people.bySlack("U0BOB")).role).toBeUndefined();
+    fixture.slack.down = false;
+    fixture.pass(5001);
+    expect((await fixture.people.bySlack("U0BOB")).role).toBe("approver");
   });
 
   it("logs once for each lookup that Slack is unreachable", async () => {
-    const world = openPeopleWorld({ groups: [dba] });
-    world.slack.down = true;
+    const fixture = openPeopleFixture({ groups: [dba] });
+    fixture.slack.down = true;
     for (let click = 0; click < 20; click++) {
-      await world.people.bySlack("U0BOB");
-      world.pass(6000);
+      await fixture.people.bySlack("U0BOB");
+      fixture.pass(6000);
     }
-    expect(world.logs.map(([level, , facts]) => [level, facts["what"], facts["key"]])).toEqual([
+    expect(fixture.logs.map(([level, , facts]) => [level, facts["what"], facts["key"]])).toEqual([
       ["warn", "account", "U0BOB"],
       ["warn", "user group", "S0DBA"],
     ]);
@@ -229,61 +229,61 @@ describe("createPeople with Slack user groups", () => {
     { account: "bot", why: "Slack says that this account is a bot" },
     { account: "stranger", why: "Slack says that this account belongs to another company" },
   ] as const)("lets a $account do nothing, listed or not", async ({ account, why }) => {
-    const world = openPeopleWorld({ people: [{ name: "bob", role: "admin", slack: "U0BOB" }], groups: [dba] });
-    inDba(world, "U0BOB", "U0EVE");
-    world.slack.accounts.set("U0BOB", account).set("U0EVE", account);
+    const fixture = openPeopleFixture({ people: [{ name: "bob", role: "admin", slack: "U0BOB" }], groups: [dba] });
+    inDba(fixture, "U0BOB", "U0EVE");
+    fixture.slack.accounts.set("U0BOB", account).set("U0EVE", account);
     for (const memberId of ["U0BOB", "U0EVE"]) {
-      const actor = await world.people.bySlack(memberId);
+      const actor = await fixture.people.bySlack(memberId);
       expect(actor).toMatchObject({ role: undefined, groups: [] });
       expect(standingOf(actor)).toEqual([why]);
     }
   });
 
   it("gives guests what is listed and nothing of user groups", async () => {
-    const world = openPeopleWorld({ people: [{ name: "bob", role: "viewer", slack: "U0BOB" }], groups: [dba] });
-    inDba(world, "U0BOB");
-    world.slack.accounts.set("U0BOB", "guest");
-    const bob = await world.people.bySlack("U0BOB");
+    const fixture = openPeopleFixture({ people: [{ name: "bob", role: "viewer", slack: "U0BOB" }], groups: [dba] });
+    inDba(fixture, "U0BOB");
+    fixture.slack.accounts.set("U0BOB", "guest");
+    const bob = await fixture.people.bySlack("U0BOB");
     expect(bob).toMatchObject({ role: "viewer", groups: [] });
     expect(standingOf(bob)).toEqual(["Slack guests get no role from user groups"]);
   });
 
   it("gives nothing of user groups to an account that cannot be looked up", async () => {
-    const world = openPeopleWorld({ groups: [dba] });
-    inDba(world, "U0BOB");
-    await world.people.slackIds({ role: "approver" });
-    world.slack.down = true;
-    const bob = await world.people.bySlack("U0BOB");
+    const fixture = openPeopleFixture({ groups: [dba] });
+    inDba(fixture, "U0BOB");
+    await fixture.people.slackIds({ role: "approver" });
+    fixture.slack.down = true;
+    const bob = await fixture.people.bySlack("U0BOB");
     expect(bob.role).toBeUndefined();
     expect(standingOf(bob)[0]).toContain("whether they are in group dba could not be read from Slack since");
   });
 
   it("leaves a human of a barred Slack account what is listed at the terminal, and nothing of Slack", async () => {
-    const world = openPeopleWorld({
+    const fixture = openPeopleFixture({
       people: [{ name: "bob", role: "viewer", slack: "U0BOB", cli: "bob" }],
       groups: [dba],
     });
-    inDba(world, "U0BOB");
-    expect((await world.people.byTerminal("bob")).role).toBe("approver");
-    world.slack.accounts.set("U0BOB", "deactivated");
-    world.pass(60_001);
-    const bob = await world.people.byTerminal("bob");
+    inDba(fixture, "U0BOB");
+    expect((await fixture.people.byTerminal("bob")).role).toBe("approver");
+    fixture.slack.accounts.set("U0BOB", "deactivated");
+    fixture.pass(60_001);
+    const bob = await fixture.people.byTerminal("bob");
     expect(bob.role).toBe("viewer");
     expect(standingOf(bob)).toEqual(["Slack says that this account is deactivated"]);
   });
 
   it("takes a group that a reload adds as not read yet, when its click was under way", async () => {
-    const world = openPeopleWorld({ groups: [dba] });
-    inDba(world, "U0BOB");
-    const click = world.people.bySlack("U0BOB");
-    world.configure({ groups: [dba, { name: "ops", role: "admin", slackUserGroup: "S0OPS" }] });
+    const fixture = openPeopleFixture({ groups: [dba] });
+    inDba(fixture, "U0BOB");
+    const click = fixture.people.bySlack("U0BOB");
+    fixture.configure({ groups: [dba, { name: "ops", role: "admin", slackUserGroup: "S0OPS" }] });
     const bob = await click;
     expect(bob.role).toBe("approver");
     expect(standingOf(bob)).toEqual(["whether they are in group ops has not been read from Slack yet"]);
   });
 
   it("finds whom to mention by role and by group, as far as it can", async () => {
-    const world = openPeopleWorld({
+    const fixture = openPeopleFixture({
       people: [
         { name: "alice", role: "admin", slack: "U0ALICE" },
         { name: "bob", slack: "U0BOB", groups: ["night"] },
@@ -291,13 +291,13 @@ describe("createPeople with Slack user groups", () => {
       ],
       groups: [dba, { name: "night" }],
     });
-    inDba(world, "U0BOB", "U0EVE");
-    const { people } = world;
+    inDba(fixture, "U0BOB", "U0EVE");
+    const { people } = fixture;
     expect(await people.slackIds({ role: "approver" })).toEqual(["U0ALICE", "U0BOB", "U0EVE"]);
     expect(await people.slackIds({ group: "night" })).toEqual(["U0BOB"]);
     expect(await people.slackIds({ group: "dba" })).toEqual(["U0BOB", "U0EVE"]);
-    world.slack.down = true;
-    world.pass(60_001);
+    fixture.slack.down = true;
+    fixture.pass(60_001);
     expect(await people.slackIds({ role: "approver" })).toEqual(["U0ALICE"]);
   });
 });

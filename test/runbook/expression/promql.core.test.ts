@@ -6,7 +6,7 @@ import { compileProgram } from "../../../src/runs/runner/compile-program.ts";
 import { startPrometheus } from "../../support/prometheus.ts";
 import { describeWith } from "../../support/real.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
-import { HAND_OVER } from "../../web/sign-in-world.ts";
+import { HAND_OVER } from "../../web/sign-in-fixture.ts";
 
 function render(query: string, typed: string, check = "prometheus.query"): string {
   const inputs = { ...HAND_OVER.inputs, typed: { type: "string" } };

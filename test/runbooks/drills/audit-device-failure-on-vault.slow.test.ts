@@ -3,7 +3,7 @@ import { describeWith } from "../../support/real.ts";
 import { startApplication } from "../../troubles/application.ts";
 import { blockAudit } from "./audit-faults.ts";
 import { answeredBy, approvedBy, carryOut, doneBy } from "./carry-out.ts";
-import { startDrill } from "./drill-world.ts";
+import { startDrill } from "./drill-fixture.ts";
 import { textOf } from "./path-of.ts";
 import { endDrill } from "./record.ts";
 
@@ -11,14 +11,14 @@ jest.setTimeout(400_000);
 
 describeWith(["vault"], "audit-device-failure on HashiCorp Vault", () => {
   it("names the device that blocks, and disables it through the gate while clients are at work", async () => {
-    await using world = await startDrill({ product: "vault", nodes: 3, tls: false });
-    const { cluster } = world;
+    await using fixture = await startDrill({ product: "vault", nodes: 3, tls: false });
+    const { cluster } = fixture;
     const active = await cluster.activeNode();
     using _application = await startApplication(cluster);
     await using fault = await blockAudit(cluster, active);
 
     const carried = await carryOut(
-      world,
+      fixture,
       { alert: "VaultAuditBlocked" },
       { take_away: answeredBy("alice", "disable it"), unblock: approvedBy("bob", "carol"), grows: doneBy("alice") },
     );
@@ -27,7 +27,7 @@ describeWith(["vault"], "audit-device-failure on HashiCorp Vault", () => {
     expect(textOf(carried.ended, "done")).toContain("There is only one audit device");
     const { body } = await cluster.call(active, "GET", "sys/audit");
     expect(Object.keys((body as { data: object }).data)).toEqual(["file-a/"]);
-    await endDrill(world, carried, {
+    await endDrill(fixture, carried, {
       name: "audit-device-failure-disabled-while-it-blocks",
       fault: fault.fault,
       cluster: "3 nodes, Shamir 2 of 3",

@@ -12,7 +12,7 @@ import {
   triedAgainBy,
   type StepHandler,
 } from "./carry-out.ts";
-import { startDrill } from "./drill-world.ts";
+import { startDrill } from "./drill-fixture.ts";
 import { commandsOf, openShell } from "./operator-shell.ts";
 import { pathOf, textOf } from "./path-of.ts";
 import { endDrill } from "./record.ts";
@@ -25,14 +25,14 @@ const COMMAND = { command: "runbook audit-device-failure" };
 
 describeOnBoth(["vault", "openbao", "openssl"], "audit-device-failure on a real cluster", (product) => {
   it("with one device that blocks: every read of the active node hangs beside a second device that works, until the pipe's reader goes on", async () => {
-    await using world = await startDrill({ product, nodes: 3 });
-    const { cluster } = world;
+    await using fixture = await startDrill({ product, nodes: 3 });
+    const { cluster } = fixture;
     const active = await cluster.activeNode();
     const standbys = cluster.nodes.filter((node) => node !== active);
     await using fault = await blockAudit(cluster, active);
     const shippedBefore = await fault.shipped();
 
-    const carried = await carryOut(world, COMMAND, {
+    const carried = await carryOut(fixture, COMMAND, {
       take_away: answeredBy("alice", "repair it"),
       which: answeredBy("alice", "none"),
       blocked: mended(async () => await fault.mend()),
@@ -52,7 +52,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "audit-device-failure on a real 
     expect((await cluster.activeNode()).name).toBe(active.name);
     expect(await cluster.call(active, "GET", "auth/token/lookup-self")).toMatchObject({ statusCode: 200 });
     expect(await fault.shipped()).toBeGreaterThan(shippedBefore);
-    await endDrill(world, carried, {
+    await endDrill(fixture, carried, {
       name: "audit-device-failure-blocked-pipe",
       fault: fault.fault,
       cluster: "3 nodes, Shamir 2 of 3",
@@ -62,13 +62,13 @@ describeOnBoth(["vault", "openbao", "openssl"], "audit-device-failure on a real 
   });
 
   it("with a reader that is gone for good: the last resort kills the leader, and another node responds", async () => {
-    await using world = await startDrill({ product, nodes: 3, multiplier: 3 });
-    const { cluster } = world;
+    await using fixture = await startDrill({ product, nodes: 3, multiplier: 3 });
+    const { cluster } = fixture;
     const active = await cluster.activeNode();
-    const shell = await openShell(world);
+    const shell = await openShell(fixture);
     await using _fault = await blockAudit(cluster, active);
 
-    const { ended } = await carryOut(world, COMMAND, {
+    const { ended } = await carryOut(fixture, COMMAND, {
       take_away: answeredBy("alice", "repair it"),
       blocked: async (moment) => {
         await skippedBy("alice", "the reader is gone")(moment);
@@ -76,7 +76,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "audit-device-failure on a real 
         await skippedBy(
           "alice",
           "it will not recover",
-        )({ world, loaded: await seeRun(world, moment.loaded.run.id, "waits", () => true) });
+        )({ fixture, loaded: await seeRun(fixture, moment.loaded.run.id, "waits", () => true) });
       },
       kill: async (moment) => {
         const [kill = ""] = commandsOf(moment);
@@ -93,8 +93,8 @@ describeOnBoth(["vault", "openbao", "openssl"], "audit-device-failure on a real 
   });
 
   it("with the disk of all devices full: every read returns 500; it fills once more in the middle, and the failure count shows it", async () => {
-    await using world = await startDrill({ product, nodes: 3 });
-    const { cluster } = world;
+    await using fixture = await startDrill({ product, nodes: 3 });
+    const { cluster } = fixture;
     const active = await cluster.activeNode();
     await using fault = await fillAuditDisk(active);
     const refused = async (): Promise<true> =>
@@ -113,7 +113,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "audit-device-failure on a real 
     };
 
     const carried = await carryOut(
-      world,
+      fixture,
       { alert: "VaultAuditBlocked" },
       {
         failing: mended(async () => await fault.mend()),
@@ -129,7 +129,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "audit-device-failure on a real 
     expect(finding).toContain(`No audit device can write on ${active.name}:`);
     expect(textOf(carried.ended, "flat")).toContain("Audit failures rose");
     expect(await cluster.call(active, "GET", "auth/token/lookup-self")).toMatchObject({ statusCode: 200 });
-    await endDrill(world, carried, {
+    await endDrill(fixture, carried, {
       name: "audit-device-failure-full-disk",
       fault: `${fault.fault}; once more during the run`,
       cluster: "3 nodes, Shamir 2 of 3",

@@ -1,7 +1,7 @@
 import { expect } from "@jest/globals";
 import type { OpenBaoCluster, OpenBaoNode, ServerProduct } from "../../../src/demo/openbao/openbao.ts";
 import { openBaoForTest, type TestClusterOptions } from "../../support/openbao.ts";
-import { startDrill, type DrillWorld } from "./drill-world.ts";
+import { startDrill, type DrillFixture } from "./drill-fixture.ts";
 
 /** What the clusters of these drills are, for their records. */
 export const AUTO_UNSEALED = "3 nodes, auto-unseal with a transit key of another cluster";
@@ -12,21 +12,21 @@ export async function startKms(product: ServerProduct): Promise<OpenBaoCluster> 
 }
 
 /** A drill on three nodes that unseal themselves with that key. */
-export async function startAutoUnsealed(kms: OpenBaoCluster): Promise<DrillWorld> {
+export async function startAutoUnsealed(kms: OpenBaoCluster): Promise<DrillFixture> {
   return await startDrill({ product: kms.product, nodes: 3, seal: { type: "transit", from: kms } });
 }
 
 /** Whether a node says of itself that it is sealed. */
-export async function isSealed({ cluster }: DrillWorld, node: OpenBaoNode): Promise<boolean> {
+export async function isSealed({ cluster }: DrillFixture, node: OpenBaoNode): Promise<boolean> {
   const { body } = await cluster.call(node, "GET", "sys/seal-status", undefined, "");
   return (body as { readonly sealed: boolean }).sealed;
 }
 
 /** Somebody restarts a node without its key: it stays sealed and tries again every five seconds. */
-export async function restartSealed(world: DrillWorld, node: OpenBaoNode): Promise<void> {
+export async function restartSealed(fixture: DrillFixture, node: OpenBaoNode): Promise<void> {
   await node.kill();
   await node.start();
-  expect(await isSealed(world, node)).toBe(true);
+  expect(await isSealed(fixture, node)).toBe(true);
 }
 
 /** The plainest seal of the product that unseals by itself: Vault has no static key. */

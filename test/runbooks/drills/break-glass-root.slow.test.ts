@@ -8,7 +8,7 @@ import { describeWith, describeOnBoth } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
 import { editConfig, reload, rollOut, write } from "../../troubles/operator.ts";
 import { answeredBy, carryOut, doneBy, seeRun, type Moment, type Script } from "./carry-out.ts";
-import { startDrill, type DrillWorld } from "./drill-world.ts";
+import { startDrill, type DrillFixture } from "./drill-fixture.ts";
 import { commandsOf, openShell } from "./operator-shell.ts";
 import { pathOf, textOf } from "./path-of.ts";
 import { endDrill } from "./record.ts";
@@ -24,22 +24,22 @@ const VERIFIED = "the new token wrote a policy and is refused afterwards; no sha
 
 describeOnBoth(["vault", "openbao", "openssl", "gpg"], "break-glass-root on a real cluster", (product) => {
   it("refuses a ceremony that is open already, follows its own past a wrong share, and sees the revocation", async () => {
-    await using world = await startDrill({ product, nodes: 1 });
-    const people = await gather(world, { hasLogin: product === "openbao", wrongShare: true });
-    await write(world.cluster, `${PATHS[product]}/attempt`);
+    await using fixture = await startDrill({ product, nodes: 1 });
+    const people = await gather(fixture, { hasLogin: product === "openbao", wrongShare: true });
+    await write(fixture.cluster, `${PATHS[product]}/attempt`);
 
-    const refused = await carryOut(world, COMMAND, { ...people.script, ours: answeredBy("alice", "no") });
+    const refused = await carryOut(fixture, COMMAND, { ...people.script, ours: answeredBy("alice", "no") });
     await people.run(blockIn(textOf(refused.ended, "foreign")));
-    const carried = await carryOut(world, COMMAND, people.script);
+    const carried = await carryOut(fixture, COMMAND, people.script);
 
     expect(refused.ended.run).toMatchObject({ result: "stopped" });
     expect(carried.ended.run).toMatchObject({ result: "resolved" });
     expect(pathOf(carried.ended).includes("login")).toBe(product === "openbao");
     expect(textOf(carried.ended, "done")).toContain("is revoked (accessor");
-    const loud = world.slack.messages().filter(({ broadcast }) => broadcast);
+    const loud = fixture.slack.messages().filter(({ broadcast }) => broadcast);
     for (const text of [REASON, "Do not enter a key share", "is revoked"]) expect(JSON.stringify(loud)).toContain(text);
     await people.expectRevoked();
-    await endDrill(people.world, carried, {
+    await endDrill(people.fixture, carried, {
       name: "break-glass-root-wrong-share",
       fault: "a stranger's ceremony is open at first; then one share is wrong",
       cluster: "1 node, Shamir 2 of 3",
@@ -50,23 +50,23 @@ describeOnBoth(["vault", "openbao", "openssl", "gpg"], "break-glass-root on a re
 
   describe("in other situations", () => {
     it("takes a cancelled ceremony for no token, and then makes one with an OTP", async () => {
-      await using world = await startDrill({ product, nodes: 3 });
-      const people = await gather(world, { hasLogin: product === "openbao", otp: true });
+      await using fixture = await startDrill({ product, nodes: 3 });
+      const people = await gather(fixture, { hasLogin: product === "openbao", otp: true });
 
-      const cancelled = await carryOut(world, COMMAND, {
+      const cancelled = await carryOut(fixture, COMMAND, {
         ...people.script,
         shares: async () => {
-          await world.cluster.call(await world.cluster.activeNode(), "DELETE", `${PATHS[product]}/attempt`);
+          await fixture.cluster.call(await fixture.cluster.activeNode(), "DELETE", `${PATHS[product]}/attempt`);
         },
         got: answeredBy("alice", "no"),
       });
-      const carried = await carryOut(world, COMMAND, people.script);
+      const carried = await carryOut(fixture, COMMAND, people.script);
 
       expect(cancelled.ended.run).toMatchObject({ result: "stopped" });
       expect(textOf(cancelled.ended, "unproven")).toContain("This run has no root token");
       expect(carried.ended.run).toMatchObject({ result: "resolved" });
       await people.expectRevoked();
-      await endDrill(people.world, carried, {
+      await endDrill(people.fixture, carried, {
         name: "break-glass-root-cancelled",
         fault: "the first ceremony is cancelled; the second uses an OTP",
         cluster: "3 nodes, Shamir 2 of 3",
@@ -76,14 +76,14 @@ describeOnBoth(["vault", "openbao", "openssl", "gpg"], "break-glass-root on a re
     });
 
     it("works when neither people nor sealwatch have a token, and says that it has only their confirmation", async () => {
-      await using world = await startDrill({ product, nodes: 3 }, NO_TOKEN);
-      const { cluster } = world;
-      const people = await gather(world, { hasLogin: false });
+      await using fixture = await startDrill({ product, nodes: 3 }, NO_TOKEN);
+      const { cluster } = fixture;
+      const people = await gather(fixture, { hasLogin: false });
       const setting = "  disable_unauthed_generate_root_endpoints = false\n";
       const editAll = async (edit: (text: string) => string) =>
         await rollOut(cluster, async (node) => await editConfig(node, edit));
 
-      const carried = await carryOut(world, COMMAND, {
+      const carried = await carryOut(fixture, COMMAND, {
         ...people.script,
         open: async () => await editAll((text) => text.replace(`listener "tcp" {\n`, `$&${setting}`)),
         close: async () => await editAll((text) => text.replace(setting, "")),
@@ -94,7 +94,7 @@ describeOnBoth(["vault", "openbao", "openssl", "gpg"], "break-glass-root on a re
       expectUnverified(carried.ended);
       expect(pathOf(carried.ended).includes("close")).toBe(product === "openbao");
       await people.expectRevoked();
-      await endDrill(people.world, carried, {
+      await endDrill(people.fixture, carried, {
         name: "break-glass-root-locked-out",
         fault: "neither people nor sealwatch have a token",
         cluster: "3 nodes, Shamir 2 of 3",
@@ -108,10 +108,10 @@ describeOnBoth(["vault", "openbao", "openssl", "gpg"], "break-glass-root on a re
 describe("break-glass-root", () => {
   describeWith(["vault-2", "openssl", "gpg"], "on Vault 2", () => {
     it("sees the revocation when the key holders can log in", async () => {
-      await using world = await startDrill({ binary: requireBinary("vault-2"), nodes: 1 });
-      const people = await gather(world, { hasLogin: true });
+      await using fixture = await startDrill({ binary: requireBinary("vault-2"), nodes: 1 });
+      const people = await gather(fixture, { hasLogin: true });
 
-      const carried = await carryOut(world, COMMAND, people.script);
+      const carried = await carryOut(fixture, COMMAND, people.script);
 
       expect(carried.ended.run).toMatchObject({ result: "resolved" });
       expect(pathOf(carried.ended)).toContain("login");
@@ -119,23 +119,23 @@ describe("break-glass-root", () => {
     });
 
     it("opens the leader with SIGHUP when no token is left, and sees it closed again", async () => {
-      await using world = await startDrill({ binary: requireBinary("vault-2"), nodes: 3 }, NO_TOKEN);
-      const leader = await world.cluster.activeNode();
-      const people = await gather(world, { hasLogin: false });
+      await using fixture = await startDrill({ binary: requireBinary("vault-2"), nodes: 3 }, NO_TOKEN);
+      const leader = await fixture.cluster.activeNode();
+      const people = await gather(fixture, { hasLogin: false });
       const setting = `enable_unauthenticated_access = ["generate-root"]\n`;
       const change = (edit: (text: string) => string) => async () => {
         await editConfig(leader, edit);
         reload(leader);
       };
 
-      const carried = await carryOut(world, COMMAND, {
+      const carried = await carryOut(fixture, COMMAND, {
         ...people.script,
         open: change((text) => setting + text),
         close: change((text) => text.replace(setting, "")),
       });
 
       expectUnverified(carried.ended);
-      const attemptResponse = await world.cluster.call(leader, "GET", "sys/generate-root/attempt", undefined, "");
+      const attemptResponse = await fixture.cluster.call(leader, "GET", "sys/generate-root/attempt", undefined, "");
       expect(attemptResponse.statusCode).toBe(403);
       await people.expectRevoked();
     });
@@ -151,7 +151,7 @@ function expectUnverified(ended: LoadedRun): void {
 type Habits = { readonly hasLogin: boolean; readonly otp?: boolean; readonly wrongShare?: boolean };
 
 /** The starter and two key holders, who run the commands that the runbook prints. */
-async function gather(drill: DrillWorld, { hasLogin, otp = false, wrongShare = false }: Habits) {
+async function gather(drill: DrillFixture, { hasLogin, otp = false, wrongShare = false }: Habits) {
   const { cluster } = drill;
   const shell = await openShell(drill);
   const rights = `path "${PATHS[cluster.product]}/*" { capabilities = ["read", "update", "delete"] }`;
@@ -223,7 +223,7 @@ async function gather(drill: DrillWorld, { hasLogin, otp = false, wrongShare = f
   return {
     script,
     run,
-    world: { ...drill, secrets: () => [...drill.secrets(), ...canaries()] },
+    fixture: { ...drill, secrets: () => [...drill.secrets(), ...canaries()] },
     expectRevoked: async (): Promise<void> => {
       const response = await cluster.call(await cluster.activeNode(), "GET", "sys/mounts", undefined, seen.token);
       expect(response.statusCode).toBe(403);
@@ -240,8 +240,8 @@ function blockIn(text: string): string {
   return z.string(`no block of code in: ${text}`).parse(/```\n(.+)\n```/u.exec(text)?.[1]);
 }
 
-async function seeProgress({ world, loaded }: Moment, text: string): Promise<void> {
-  await seeRun(world, loaded.run.id, `shows ${text}`, ({ run }) =>
+async function seeProgress({ fixture, loaded }: Moment, text: string): Promise<void> {
+  await seeRun(fixture, loaded.run.id, `shows ${text}`, ({ run }) =>
     JSON.stringify(run.status === "open" ? run.phase : {}).includes(text),
   );
 }

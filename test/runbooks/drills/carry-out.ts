@@ -4,10 +4,10 @@ import { viewRun } from "../../../src/runs/engine/view.ts";
 import type { LoadedRun } from "../../../src/runs/runner/ports.ts";
 import { answer, approve, begin, confirmWork, giveUp, retry, type Beginning } from "../../support/slack-hands.ts";
 import type { PersonName } from "../../support/slack-people.ts";
-import type { DrillWorld } from "./drill-world.ts";
+import type { DrillFixture } from "./drill-fixture.ts";
 
 /** The state of a run that waits for people, as a step handler sees it. */
-export type Moment = { readonly world: DrillWorld; readonly loaded: LoadedRun };
+export type Moment = { readonly fixture: DrillFixture; readonly loaded: LoadedRun };
 
 /** Called when the run waits at a step: people act in Slack, or somebody repairs something outside. */
 export type StepHandler = (moment: Moment) => Promise<void>;
@@ -25,31 +25,31 @@ export type CarriedOut = { readonly ended: LoadedRun };
 const PATIENCE_MS = 240_000;
 
 /** Starts a run and drives it to its end; a prompt without a handler fails the drill with the run's own text. */
-export async function carryOut(world: DrillWorld, beginning: Beginning, script: Script): Promise<CarriedOut> {
-  return await playOut(world, await begin(world, beginning), script);
+export async function carryOut(fixture: DrillFixture, beginning: Beginning, script: Script): Promise<CarriedOut> {
+  return await playOut(fixture, await begin(fixture, beginning), script);
 }
 
 /** Plays a run that has begun to its end. */
-export async function playOut(world: DrillWorld, runId: string, script: Script): Promise<CarriedOut> {
+export async function playOut(fixture: DrillFixture, runId: string, script: Script): Promise<CarriedOut> {
   const done = new Set<string>();
   for (;;) {
-    const loaded = await seeRun(world, runId, "asks for something", ({ run }) => {
+    const loaded = await seeRun(fixture, runId, "asks for something", ({ run }) => {
       const question = questionOf(run);
       return question !== undefined && !done.has(question);
     });
     const { run } = loaded;
     if (run.status === "finished") {
-      await world.app.slack?.idle();
+      await fixture.app.slack?.idle();
       return { ended: loaded };
     }
     done.add(questionOf(run) ?? "");
-    await handlerFor(loaded, script)({ world, loaded });
+    await handlerFor(loaded, script)({ fixture, loaded });
   }
 }
 
 /** Waits until a run is in the wanted state; the error quotes the run's own text. */
 export async function seeRun(
-  world: DrillWorld,
+  fixture: DrillFixture,
   runId: string,
   what: string,
   fits: (loaded: LoadedRun) => boolean,
@@ -59,7 +59,7 @@ export async function seeRun(
     return await waitFor(
       `the run ${what}`,
       async () => {
-        last = await world.app.core.runs.get(runId);
+        last = await fixture.app.core.runs.get(runId);
         return last !== undefined && fits(last) ? last : undefined;
       },
       { timeoutMs: PATIENCE_MS, everyMs: 50 },
@@ -71,9 +71,9 @@ export async function seeRun(
 
 /** Each of them approves the gate. */
 export function approvedBy(...people: readonly PersonName[]): StepHandler {
-  return async ({ world, loaded }) => {
+  return async ({ fixture, loaded }) => {
     for (const person of people) {
-      const said = await approve(world, loaded, person);
+      const said = await approve(fixture, loaded, person);
       if (said !== "approved") throw new Error(`${person} was told: ${said}`);
     }
   };
@@ -81,40 +81,40 @@ export function approvedBy(...people: readonly PersonName[]): StepHandler {
 
 /** A person confirms that the work is done. */
 export function doneBy(person: PersonName): StepHandler {
-  return async ({ world, loaded }) => await confirmWork(world, loaded, person);
+  return async ({ fixture, loaded }) => await confirmWork(fixture, loaded, person);
 }
 
 /** A person answers the question. */
 export function answeredBy(person: PersonName, value: string): StepHandler {
-  return async ({ world, loaded }) => {
-    const said = await answer(world, loaded, person, value);
+  return async ({ fixture, loaded }) => {
+    const said = await answer(fixture, loaded, person, value);
     if (said !== "answered") throw new Error(`${person} was told: ${said}`);
   };
 }
 
 /** Somebody repairs something outside, and the run detects it by itself. */
-export function mended(deed: (world: DrillWorld) => Promise<unknown>): StepHandler {
-  return async ({ world }) => void (await deed(world));
+export function mended(deed: (fixture: DrillFixture) => Promise<unknown>): StepHandler {
+  return async ({ fixture }) => void (await deed(fixture));
 }
 
 /** A person retries a failed step. */
 export function triedAgainBy(person: PersonName): StepHandler {
-  return async ({ world, loaded }) => await retry(world, loaded, person);
+  return async ({ fixture, loaded }) => await retry(fixture, loaded, person);
 }
 
 /** A person skips the step. */
 export function skippedBy(person: PersonName, reason: string): StepHandler {
-  return async ({ world, loaded }) => void (await giveUp(world, loaded, person, { what: "skip", reason }));
+  return async ({ fixture, loaded }) => void (await giveUp(fixture, loaded, person, { what: "skip", reason }));
 }
 
 /** A person aborts the run. */
 export function abortedBy(person: PersonName, reason: string): StepHandler {
-  return async ({ world, loaded }) => void (await giveUp(world, loaded, person, { what: "abort", reason }));
+  return async ({ fixture, loaded }) => void (await giveUp(fixture, loaded, person, { what: "abort", reason }));
 }
 
 /** A person confirms that a call of unknown outcome took effect, and says how they know. */
 export function markedDoneBy(person: PersonName, reason: string): StepHandler {
-  return async ({ world, loaded }) => void (await giveUp(world, loaded, person, { what: "markDone", reason }));
+  return async ({ fixture, loaded }) => void (await giveUp(fixture, loaded, person, { what: "markDone", reason }));
 }
 
 /** Uses the next handler each time that the run waits at the step again. */

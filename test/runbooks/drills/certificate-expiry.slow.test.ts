@@ -10,7 +10,7 @@ import { describeOnBoth } from "../../support/real.ts";
 import { showOldCertificate } from "../../troubles/old-certificate.ts";
 import { createDatedAuthority } from "../../vault/dated-authority.ts";
 import { carryOut, doneBy, inTurn, type Moment, type StepHandler } from "./carry-out.ts";
-import { startDrill, type DrillWorld } from "./drill-world.ts";
+import { startDrill, type DrillFixture } from "./drill-fixture.ts";
 import { commandsOf, openShell, type OperatorShell } from "./operator-shell.ts";
 import { textOf } from "./path-of.ts";
 import { endDrill } from "./record.ts";
@@ -23,22 +23,22 @@ const day = (days: number): Date => new Date(Date.now() + days * 86_400_000);
 
 describeOnBoth(["vault", "openbao", "openssl"], "certificate-expiry on a real cluster", (product) => {
   it("with expired certificates on every node: sealwatch trusts no response, and sees each node read the file that was renewed long ago", async () => {
-    await using world = await startDrill({ product, nodes: 3, multiplier: 3 });
-    const { cluster } = world;
+    await using fixture = await startDrill({ product, nodes: 3, multiplier: 3 });
+    const { cluster } = fixture;
     const before = await processesOf(cluster);
     for (const node of cluster.nodes) await showOldCertificate(cluster, node, -1);
     // A new process has no connection from the time when the certificates were good.
     await (
-      await world.stopApp()
+      await fixture.stopApp()
     )();
-    const shell = await openShell(world);
+    const shell = await openShell(fixture);
     const reloads = cluster.nodes.map((node): StepHandler => async (moment) => {
       await seeProgress(moment, `\`${node.name}\` still serves the old certificate.`);
       await sighup(shell, moment, node);
     });
 
     const carried = await carryOut(
-      world,
+      fixture,
       { alert: "VaultCertificateEnded", labels: { vault_node: "vault-0" } },
       {
         prepare: async (moment) => {
@@ -54,7 +54,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "certificate-expiry on a real cl
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
     expect(textOf(carried.ended, "shown").match(/: expired /gu)).toHaveLength(3);
     await expectRenewed(cluster, before);
-    await endDrill(world, carried, {
+    await endDrill(fixture, carried, {
       name: "certificate-expiry-ended",
       fault: "the certificates of all nodes have ended; new files are on their disks, and no node has read them",
       cluster: "3 nodes, Shamir 2 of 3",
@@ -65,16 +65,16 @@ describeOnBoth(["vault", "openbao", "openssl"], "certificate-expiry on a real cl
 
   describe("with wrong turns", () => {
     it("a key that does not fit, another name, another authority, half a chain and a lost name each keep the run at the standby", async () => {
-      await using world = await startDrill({ product, nodes: 3, multiplier: 3 });
-      const { cluster } = world;
+      await using fixture = await startDrill({ product, nodes: 3, multiplier: 3 });
+      const { cluster } = fixture;
       const [leader, [standby], before] = [
         await cluster.activeNode(),
         await standbysOf(cluster),
         await processesOf(cluster),
       ];
       for (const node of [leader, standby]) await showOldCertificate(cluster, node, 2);
-      const { good, wrong } = await issueFor(world, standby);
-      const shell = await openShell(world);
+      const { good, wrong } = await issueFor(fixture, standby);
+      const shell = await openShell(fixture);
       const install = async (moment: Moment, { certFile, keyFile }: Certificate): Promise<void> => {
         await copyFile(certFile, filesOf(cluster, standby).certFile);
         await copyFile(keyFile, filesOf(cluster, standby).keyFile);
@@ -100,7 +100,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "certificate-expiry on a real cl
       };
 
       const carried = await carryOut(
-        world,
+        fixture,
         { alert: "VaultCertificateEndsInDays", labels: { vault_node: leader.name } },
         {
           prepare: async (moment) => {
@@ -117,7 +117,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "certificate-expiry on a real cl
       expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
       expect(textOf(carried.ended, "shown")).toContain(`${leader.name} (active): expires in`);
       await expectRenewed(cluster, before);
-      await endDrill(world, carried, {
+      await endDrill(fixture, carried, {
         name: "certificate-expiry-wrong-turns",
         fault:
           "the certificates of the leader and a standby end in two days; the standby first gets a key that does not fit, then another name, another authority, half a chain, and one name too few",
@@ -134,7 +134,7 @@ function filesOf({ caFile }: OpenBaoCluster, { name }: OpenBaoNode): Certificate
 }
 
 /** A good certificate comes through an intermediate authority, so that it needs its chain. */
-async function issueFor({ cluster, directory }: DrillWorld, { name }: OpenBaoNode) {
+async function issueFor({ cluster, directory }: DrillFixture, { name }: OpenBaoNode) {
   const foreign = await createDatedAuthority(join(directory, "foreign"));
   const root = { certFile: cluster.caFile, keyFile: join(dirname(cluster.caFile), "ca.key") };
   const usual = { from: day(-1), until: day(2), names: `IP:127.0.0.1,DNS:localhost,DNS:${name}` };
@@ -153,7 +153,7 @@ async function issueFor({ cluster, directory }: DrillWorld, { name }: OpenBaoNod
 
 /** Runs the commands of the step `prepare` on these files, and gives what they printed. */
 async function checkFiles(shell: OperatorShell, moment: Moment, { certFile, keyFile }: Certificate): Promise<string> {
-  const { caFile } = moment.world.cluster;
+  const { caFile } = moment.fixture.cluster;
   let printed = "";
   for (const command of commandsOf(moment)) {
     const line = command.replaceAll("CERT_FILE", certFile).replace("KEY_FILE", keyFile).replace("CA_FILE", caFile);

@@ -10,7 +10,7 @@ import { startChangedClients } from "../../troubles/changed-clients.ts";
 import { startClients } from "../../troubles/clients.ts";
 import { write } from "../../troubles/operator.ts";
 import { carryOut, doneBy } from "./carry-out.ts";
-import { startDrill } from "./drill-world.ts";
+import { startDrill } from "./drill-fixture.ts";
 import { endDrill } from "./record.ts";
 
 jest.setTimeout(400_000);
@@ -53,16 +53,16 @@ const OUTAGES = [
 
 describeOnBoth(["vault", "openbao", "postgresql"], "clients-failing after a change", (product) => {
   const stack = new AsyncDisposableStack();
-  let world, clients, withDatabase, leader;
+  let fixture, clients, withDatabase, leader;
 
-  const problems = async () => (await world.scrape()).match(/^sealwatch_problem\{.*/gmu) ?? [];
+  const problems = async () => (await fixture.scrape()).match(/^sealwatch_problem\{.*/gmu) ?? [];
   const notice = async (problem) =>
     await waitFor(String(problem), async () => (await problems()).find((line) => problem.test(line)), {
       timeoutMs: 120_000,
       everyMs: 2000,
     });
 
-  const logInAtEach = async () => await Promise.all(world.cluster.nodes.map(clients.requests.deployLogin));
+  const logInAtEach = async () => await Promise.all(fixture.cluster.nodes.map(clients.requests.deployLogin));
 
   /** Gives the text of the step, its commands, and what those that search the audit log print. */
   async function readAndType({ phase: { text, commands } }) {
@@ -84,7 +84,7 @@ describeOnBoth(["vault", "openbao", "postgresql"], "clients-failing after a chan
       await fix(moment);
       expect(read).toContain("Standbys may refuse it");
       expect((await logInAtEach()).toSorted((left, right) => left - right)).toEqual([200, 403, 403]);
-      await write(world.cluster, "sys/auth/ci/tune", { user_lockout_config: { lockout_disable: true } });
+      await write(fixture.cluster, "sys/auth/ci/tune", { user_lockout_config: { lockout_disable: true } });
       await waitFor(
         "a login at each node",
         async () => (await logInAtEach()).every((code) => code === 200) || undefined,
@@ -92,17 +92,17 @@ describeOnBoth(["vault", "openbao", "postgresql"], "clients-failing after a chan
       await doneBy("alice")(moment);
     };
     const script = product === "openbao" && fault === "roleLockedOut" ? { fix_unwatched: fixAtStandbys } : { fix };
-    const carried = await carryOut(world, { command: "runbook clients-failing prod" }, script);
+    const carried = await carryOut(fixture, { command: "runbook clients-failing prod" }, script);
     expect({ result: carried.ended.run.result, read }).toEqual({ result: "resolved", read });
     const story = { cluster: "3 nodes", begun: "/vault runbook", verified: "the client's request succeeds" };
-    await endDrill(world, carried, { ...story, name: `clients-failing-${fault}`, fault });
+    await endDrill(fixture, carried, { ...story, name: `clients-failing-${fault}`, fault });
     return read;
   }
 
   beforeAll(async () => {
     const options = { runbooks: ["first-look", "clients-failing"], readInterval: "5s" };
-    world = stack.use(await startDrill({ product, nodes: 3, tls: false, multiplier: 5 }, options));
-    const { cluster } = world;
+    fixture = stack.use(await startDrill({ product, nodes: 3, tls: false, multiplier: 5 }, options));
+    const { cluster } = fixture;
     leader = await cluster.activeNode();
     withDatabase = stack.use(await startClients(cluster));
     clients = stack.use(await startChangedClients(cluster));
@@ -113,9 +113,9 @@ describeOnBoth(["vault", "openbao", "postgresql"], "clients-failing after a chan
       const pauseMs = /Login|credentials/u.test(name) ? 1000 : 400;
       stack.use(every(pauseMs, async (turn) => await request(cluster.nodes[turn % 3])));
     }
-    stack.use(every(5000, world.scrape));
+    stack.use(every(5000, fixture.scrape));
     const hasBaseline = async () =>
-      /^sealwatch_mount_successes_total\S+jwt\S+ [4-9]\d/mu.exec(await world.scrape())?.[0];
+      /^sealwatch_mount_successes_total\S+jwt\S+ [4-9]\d/mu.exec(await fixture.scrape())?.[0];
     await waitFor("the usual rates", hasBaseline, { timeoutMs: 120_000, everyMs: 2000 });
   }, 240_000);
   afterAll(async () => await stack.disposeAsync());
@@ -135,7 +135,7 @@ describeOnBoth(["vault", "openbao", "postgresql"], "clients-failing after a chan
   );
 
   it("does not take a mount that is half disabled for a missing plugin", async () => {
-    const { cluster } = world;
+    const { cluster } = fixture;
     const restorePassword = await withDatabase.faults.databasePasswordChanged();
     await cluster.call(leader, "DELETE", "sys/mounts/database");
     await notice(/"mount-(?:failing|unavailable)".*"database\/"/u);

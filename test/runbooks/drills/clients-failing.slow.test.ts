@@ -7,25 +7,26 @@ import { every } from "../../troubles/application.ts";
 import { startClients } from "../../troubles/clients.ts";
 import { write } from "../../troubles/operator.ts";
 import { carryOut } from "./carry-out.ts";
-import { startDrill } from "./drill-world.ts";
+import { startDrill } from "./drill-fixture.ts";
 import { endDrill } from "./record.ts";
 
 jest.setTimeout(400_000);
 
 describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "clients-failing on a real cluster", (product) => {
   const stack = new AsyncDisposableStack();
-  let world, clients, node, cures, shop;
+  let fixture, clients, node, cures, shop;
 
   const seeProblem = async (name, mount = "") =>
     await waitFor(
       `${name} ${mount}`,
       async () =>
-        (await world.scrape())
+        (await fixture.scrape())
           .split("\n")
           .find((line) => line.startsWith("sealwatch_problem{") && line.includes(`"${name}"`) && line.includes(mount)),
       { timeoutMs: 180_000, everyMs: 2000 },
     );
-  const logIn = async () => (await write(world.cluster, "auth/token/create", { policies: ["shop"], ttl: "99h" })).auth;
+  const logIn = async () =>
+    (await write(fixture.cluster, "auth/token/create", { policies: ["shop"], ttl: "99h" })).auth;
 
   /** Gives what the person read before `cure`. */
   async function drill({ beginning, cure, request, ...story }) {
@@ -34,11 +35,11 @@ describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "clients-failing o
       read = [run.phase.text, ...run.phase.commands].join("\n");
       await cure();
     };
-    const carried = await carryOut(world, beginning, { fix });
+    const carried = await carryOut(fixture, beginning, { fix });
     expect({ result: carried.ended.run.result, read }).toEqual({ result: "resolved", read });
     expect(await request(node)).toBe(200);
     const usual = { cluster: "1 node; PostgreSQL", begun: "alert", verified: "the client's request succeeds" };
-    await endDrill(world, carried, { ...usual, ...story });
+    await endDrill(fixture, carried, { ...usual, ...story });
     return read;
   }
   const alertOn = (mount) => ({ alert: "VaultMountFailing", labels: { mount, runbook: "clients-failing" } });
@@ -46,20 +47,20 @@ describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "clients-failing o
   beforeAll(async () => {
     const runbooks = ["first-look", "clients-failing"];
     const started = stack.use(await startDrill({ product, nodes: 1 }, { runbooks, readInterval: "5s" }));
-    world = { ...started, secrets: () => [...started.secrets(), "the-password-of-vault", shop.client_token] };
-    node = await world.cluster.activeNode();
-    clients = stack.use(await startClients(world.cluster));
+    fixture = { ...started, secrets: () => [...started.secrets(), "the-password-of-vault", shop.client_token] };
+    node = await fixture.cluster.activeNode();
+    clients = stack.use(await startClients(fixture.cluster));
     // Vault logs the database's response only when it fails to revoke a lease.
-    await write(world.cluster, "database/roles/app", { default_ttl: "60s" });
-    await write(world.cluster, "sys/policies/acl/shop", { policy: 'path "secret/*" { capabilities = ["read"] }' });
+    await write(fixture.cluster, "database/roles/app", { default_ttl: "60s" });
+    await write(fixture.cluster, "sys/policies/acl/shop", { policy: 'path "secret/*" { capabilities = ["read"] }' });
     shop = await logIn();
-    await reconfigure(world, { tokens: [{ name: "shop", accessor: shop.accessor }] });
+    await reconfigure(fixture, { tokens: [{ name: "shop", accessor: shop.accessor }] });
     const { podLogin, credentials, certificate, read } = clients.requests;
     for (const request of [podLogin, credentials, certificate, read])
       stack.use(every(500, async () => await request(node)));
     stack.use(every(200, readAsShop));
-    stack.use(every(5000, world.scrape));
-    const hasBaseline = async () => (await world.scrape()).match(/^sealwatch_mount_successes_total\S+ \d\d/gmu)?.[2];
+    stack.use(every(5000, fixture.scrape));
+    const hasBaseline = async () => (await fixture.scrape()).match(/^sealwatch_mount_successes_total\S+ \d\d/gmu)?.[2];
     await waitFor("the usual rates", hasBaseline, { timeoutMs: 90_000, everyMs: 2000 });
     const { reviewerRefused, databasePasswordChanged, issuerNearItsEnd } = clients.faults;
     cures = { pods: await reviewerRefused(), database: await databasePasswordChanged(), pki: await issuerNearItsEnd() };
@@ -67,7 +68,7 @@ describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "clients-failing o
   afterAll(async () => await stack.disposeAsync());
 
   async function readAsShop() {
-    return (await world.cluster.call(node, "GET", "secret/app", undefined, shop.client_token)).statusCode;
+    return (await fixture.cluster.call(node, "GET", "secret/app", undefined, shop.client_token)).statusCode;
   }
 
   it("finds in the log that Kubernetes refuses the token review", async () => {
@@ -126,7 +127,7 @@ describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "clients-failing o
   });
 
   it("names the token that has expired", async () => {
-    await write(world.cluster, "auth/token/renew-accessor", { accessor: shop.accessor, increment: "1s" });
+    await write(fixture.cluster, "auth/token/renew-accessor", { accessor: shop.accessor, increment: "1s" });
     await seeProblem("clients-refused");
     await seeProblem("token-expiry-imminent");
     const read = await drill({
@@ -135,8 +136,8 @@ describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "clients-failing o
       beginning: { alert: "VaultClientsRefused", labels: { runbook: "clients-failing" } },
       cure: async () => {
         shop = await logIn();
-        await writeClients(world, { tokens: [{ name: "shop", accessor: shop.accessor }] });
-        await world.app.reload();
+        await writeClients(fixture, { tokens: [{ name: "shop", accessor: shop.accessor }] });
+        await fixture.app.reload();
       },
       request: readAsShop,
     });

@@ -1,7 +1,7 @@
 import { expect, it, jest } from "@jest/globals";
 import { describeOnBoth } from "../../support/real.ts";
 import { carryOut, doneBy } from "./carry-out.ts";
-import { startDrill } from "./drill-world.ts";
+import { startDrill } from "./drill-fixture.ts";
 import { loseQuorum } from "./lose-quorum.ts";
 import { endDrill } from "./record.ts";
 
@@ -9,12 +9,12 @@ jest.setTimeout(240_000);
 
 describeOnBoth(["vault", "openbao", "openssl"], "diagnose on a real cluster", (product) => {
   it("says that no node leads, and ends by itself when the lost nodes are back", async () => {
-    await using world = await startDrill({ product, nodes: 3 });
-    const { cluster } = world;
-    const lost = await loseQuorum(world);
+    await using fixture = await startDrill({ product, nodes: 3 });
+    const { cluster } = fixture;
+    const lost = await loseQuorum(fixture);
 
     const carried = await carryOut(
-      world,
+      fixture,
       { command: "runbook diagnose prod" },
       {
         mend: async () => {
@@ -28,7 +28,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "diagnose on a real cluster", (p
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
     await cluster.activeNode();
-    await endDrill(world, carried, {
+    await endDrill(fixture, carried, {
       name: "diagnose-two-nodes-killed",
       fault: "the leader and a standby killed",
       cluster: "3 nodes, Shamir 2 of 3",
@@ -38,12 +38,12 @@ describeOnBoth(["vault", "openbao", "openssl"], "diagnose on a real cluster", (p
   });
 
   it("does not refute an alert that it does not evaluate, and waits until a person has done what the alert says", async () => {
-    await using world = await startDrill({ product, nodes: 1 });
-    const { cluster } = world;
+    await using fixture = await startDrill({ product, nodes: 1 });
+    const { cluster } = fixture;
     const active = await cluster.activeNode();
 
     const carried = await carryOut(
-      world,
+      fixture,
       { alert: "VaultKeyringOld", labels: { runbook: "diagnose", severity: "warning" } },
       {
         follow: async (moment) => {
@@ -58,7 +58,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "diagnose on a real cluster", (p
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
     expect((await cluster.call(active, "GET", "sys/key-status")).body).toMatchObject({ data: { term: 2 } });
-    await endDrill(world, carried, {
+    await endDrill(fixture, carried, {
       name: "diagnose-alert-of-its-own",
       fault: "an alert that no problem stands behind, beside a missing backup",
       cluster: "1 node, Shamir 2 of 3",

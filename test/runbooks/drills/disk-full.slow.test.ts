@@ -11,7 +11,7 @@ import { describeOnBoth } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
 import { reload, write } from "../../troubles/operator.ts";
 import { answeredBy, approvedBy, carryOut, doneBy, type Moment, type StepHandler } from "./carry-out.ts";
-import { startDrill } from "./drill-world.ts";
+import { startDrill } from "./drill-fixture.ts";
 import { commandsOf, openShell } from "./operator-shell.ts";
 import { pathOf, textOf } from "./path-of.ts";
 import { endDrill } from "./record.ts";
@@ -31,16 +31,16 @@ const leftAlone: StepHandler = async () => {};
 describeOnBoth(["vault", "openbao", "openssl"], "disk-full on a real cluster", (product) => {
   describeAsRoot("as root, who can mount a disk", () => {
     it("with raft's disk of a standby full: it looks healthy and is only a few entries behind, and a person's confirmation does not end the run", async () => {
-      await using world = await startDrill({ product, nodes: 3, multiplier: 3 });
-      const { cluster, directory } = world;
+      await using fixture = await startDrill({ product, nodes: 3, multiplier: 3 });
+      const { cluster, directory } = fixture;
       const [standby] = await standbysOf(cluster);
       await using disk = await moveDataToSmallDisk(cluster, standby);
       const snapshot = join(disk.path, "old.snap");
       await disk.fill(snapshot);
       await writeUntil(cluster, async () => (await standby.log()).includes("no space left on device"));
-      const shell = await openShell(world);
+      const shell = await openShell(fixture);
 
-      const carried = await carryOut(world, alertFor("VaultDiskFull", standby, disk), {
+      const carried = await carryOut(fixture, alertFor("VaultDiskFull", standby, disk), {
         find: async (moment) => {
           const [df = "", du = ""] = commandsOf(moment);
           expect((await shell(df)).printed).toContain("100%");
@@ -61,7 +61,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "disk-full on a real cluster", (
       expect(textOf(carried.ended, "done")).toContain("relies on your reading of `df`");
       expect(pathOf(carried.ended)).not.toContain("start");
       await expectWell(cluster, standby, disk);
-      await endDrill(world, carried, {
+      await endDrill(fixture, carried, {
         name: "disk-full-standby",
         fault: `a saved snapshot fills raft's disk (${disk.type}) of a standby, which stops applying; a person reports room before there is any`,
         cluster: THREE,
@@ -72,15 +72,15 @@ describeOnBoth(["vault", "openbao", "openssl"], "disk-full on a real cluster", (
 
     describe("on the leader", () => {
       it("with the disk of its audit logs full: it cannot report that, deleting an open log frees nothing, and the log is rescued", async () => {
-        await using world = await startDrill({ product, nodes: 3, multiplier: 5 });
-        const { cluster, directory } = world;
+        await using fixture = await startDrill({ product, nodes: 3, multiplier: 5 });
+        const { cluster, directory } = fixture;
         const leader = await cluster.activeNode();
         await using disk = await mountSmallDisk(join(leader.directory, "audit"), 32);
         const [first = "", second = ""] = await moveAuditTo(cluster, leader, disk);
         await disk.fill(first, 0.88);
         await disk.fill(second);
         await waitFor("500", async () => (await readToken(cluster, leader)) === 500 || undefined);
-        const shell = await openShell(world);
+        const shell = await openShell(fixture);
         const rescued = join(directory, "kept");
         await mkdir(rescued);
         const filled = (command: string, file: string): string =>
@@ -88,7 +88,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "disk-full on a real cluster", (
         const { size } = await stat(first);
         let [listDeleted, descriptor] = ["", ""];
 
-        const carried = await carryOut(world, alertFor("VaultDiskFull", leader, disk), {
+        const carried = await carryOut(fixture, alertFor("VaultDiskFull", leader, disk), {
           find: async (moment) => {
             listDeleted = commandsOf(moment)[2] ?? "";
             await doneBy("alice")(moment);
@@ -122,7 +122,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "disk-full on a real cluster", (
         expect(await readdir(rescued)).toHaveLength(2);
         expect(await readToken(cluster, leader)).toBe(200);
         await expectWell(cluster, leader, disk);
-        await endDrill(world, carried, {
+        await endDrill(fixture, carried, {
           name: "disk-full-audit-log-deleted",
           fault:
             "the audit logs fill their disk (ext4) on the leader, which answers 500; the smaller is rotated, and the larger deleted while it is open",
@@ -134,15 +134,15 @@ describeOnBoth(["vault", "openbao", "openssl"], "disk-full on a real cluster", (
       });
 
       it("with raft's disk almost full: it hands over before it fails", async () => {
-        await using world = await startDrill({ product, nodes: 3, multiplier: 3 });
-        const { cluster } = world;
+        await using fixture = await startDrill({ product, nodes: 3, multiplier: 3 });
+        const { cluster } = fixture;
         const [node] = await standbysOf(cluster);
         await using disk = await moveDataToSmallDisk(cluster, node);
         await makeLead(cluster, node);
         const log = join(disk.path, "server.log.1");
         await disk.fill(log, 0.97);
 
-        const carried = await carryOut(world, alertFor("VaultDiskLow", node, disk), {
+        const carried = await carryOut(fixture, alertFor("VaultDiskLow", node, disk), {
           hurry: answeredBy("alice", "hand over"),
           step_down: approvedBy("bob"),
           find: doneBy("alice"),
@@ -159,7 +159,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "disk-full on a real cluster", (
         expect(textOf(carried.ended, "disks")).toMatch(new RegExp(`${node.name}: 9[67][.\\d]* % of `, "u"));
         expect((await cluster.activeNode()).name).not.toBe(node.name);
         await expectWell(cluster, node, disk);
-        await endDrill(world, carried, {
+        await endDrill(fixture, carried, {
           name: "disk-full-hand-over",
           fault: "an old log fills raft's disk (ext4) of the leader to 97 %",
           cluster: THREE,
@@ -171,21 +171,21 @@ describeOnBoth(["vault", "openbao", "openssl"], "disk-full on a real cluster", (
 
     describe("without an alert", () => {
       it("with vault.db filling its disk: the server exits, a person names it, and it is started on a larger volume", async () => {
-        await using world = await startDrill({ product, nodes: 3, multiplier: 5 });
-        const { cluster } = world;
+        await using fixture = await startDrill({ product, nodes: 3, multiplier: 5 });
+        const { cluster } = fixture;
         const [node] = await standbysOf(cluster);
         // All nodes share this machine, so the leader would report an ext4 disk as its own.
         await using disk = await moveDataToSmallDisk(cluster, node, { mebibytes: 8, only: "vault.db", type: "tmpfs" });
         await writeUntil(cluster, async () => await Promise.resolve(node.pid === undefined));
         expect(await node.log()).toContain("vault.db: no space left on device");
-        const shell = await openShell(world);
+        const shell = await openShell(fixture);
         const startAndUnseal = async (moment: Moment): Promise<void> => {
           await node.start();
           for (const share of cluster.unsealKeys.slice(0, 2)) await shell(commandsOf(moment)[1] ?? "", share);
         };
 
         const carried = await carryOut(
-          world,
+          fixture,
           { command: `runbook disk-full mountpoint=${disk.path}` },
           {
             which: answeredBy("alice", node.name),
@@ -202,7 +202,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "disk-full on a real cluster", (
 
         expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
         await expectWell(cluster, node, disk);
-        await endDrill(world, carried, {
+        await endDrill(fixture, carried, {
           name: "disk-full-crashed",
           fault: "vault.db fills its disk (tmpfs), and the server ends",
           cluster: THREE,

@@ -8,7 +8,7 @@ import { renderPolicy } from "../../../src/lib/vault-policy.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { repeat, write } from "../../troubles/operator.ts";
 import { answeredBy, approvedBy, carryOut } from "./carry-out.ts";
-import { startDrill, type DrillWorld } from "./drill-world.ts";
+import { startDrill, type DrillFixture } from "./drill-fixture.ts";
 import { textOf } from "./path-of.ts";
 import { endDrill } from "./record.ts";
 import { LISTS } from "./revocation-list.ts";
@@ -21,21 +21,21 @@ const CHILDREN = 600;
 
 describeOnBoth(["vault", "openbao"], "emergency-seal with a stolen token that has made hundreds", (product) => {
   it("finds it in the audit log, revokes it before its children, and follows the revocation to its end", async () => {
-    await using world = await startDrill({ product, nodes: 3, tls: false, multiplier: 5, links: true }, LISTS);
-    const { cluster } = world;
+    await using fixture = await startDrill({ product, nodes: 3, tls: false, multiplier: 5, links: true }, LISTS);
+    const { cluster } = fixture;
     const leader = await cluster.activeNode();
     const stolen = await stealToken(cluster);
     const makeToken = async (path: string) => await cluster.call(leader, "POST", `auth/token/${path}`, {}, stolen);
     await repeat(CHILDREN, async () => await makeToken("create"));
     await makeToken("create-orphan");
-    await listFromAuditLog(world, stolen);
+    await listFromAuditLog(fixture, stolen);
     const before = (await listAccessors(cluster)).length;
     // As between zones: on loopback a fast machine revokes some hundreds within the call.
     for (const { link } of cluster.nodes) link?.delay(2);
     const refused = { afterMs: 0, tokensLeft: 0 };
 
     const carried = await carryOut(
-      world,
+      fixture,
       { command: "runbook emergency-seal prod" },
       {
         measure: answeredBy("alice", "one token"),
@@ -58,11 +58,11 @@ describeOnBoth(["vault", "openbao"], "emergency-seal with a stolen token that ha
     expect(carried.ended.run).toMatchObject({ result: "resolved", gates: [{ outcome: "agreed" }] });
     expect(textOf(carried.ended, "listed")).toMatch(/^2 tokens/u);
     expect(refused.tokensLeft).toBeGreaterThan(CHILDREN / 4);
-    expect(await saidIn(world, carried)).toMatch(
+    expect(await saidIn(fixture, carried)).toMatch(
       /already refuses it; Vault is still revoking, the cluster has \d+ leases left, nothing to repeat/u,
     );
     expect(await countLivingTokens(cluster)).toBe(before - CHILDREN - 2);
-    await endDrill(world, carried, {
+    await endDrill(fixture, carried, {
       name: "emergency-seal-token-with-children",
       fault: `a stolen token has made ${CHILDREN} children and an orphan, and goes on making more`,
       cluster: "3 nodes, Shamir 2 of 3",
@@ -78,7 +78,7 @@ async function stealToken(cluster: OpenBaoCluster): Promise<string> {
   return (made as { auth: { client_token: string } }).auth.client_token;
 }
 
-async function listFromAuditLog({ cluster, directory, terminal }: DrillWorld, token: string): Promise<void> {
+async function listFromAuditLog({ cluster, directory, terminal }: DrillFixture, token: string): Promise<void> {
   const [leaked, own] = [join(directory, "leaked"), join(directory, "investigator")];
   await writeFile(leaked, token);
   await writeFile(own, await cluster.createToken(renderPolicy(INVESTIGATION_POLICY)));

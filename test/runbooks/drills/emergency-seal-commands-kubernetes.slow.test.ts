@@ -23,16 +23,16 @@ describeWith(
   "OpenBao: the emergency runbooks' kubectl commands",
   () => {
     it("close and reopen a Service, replace a pod, and scale without losing the claim", async () => {
-      await using world = await startKubernetesDrill(
+      await using fixture = await startKubernetesDrill(
         { nodes: 1 },
         { runbooks: ["emergency-seal"], pods: { whenScaled: "Delete" } },
       );
-      const { api, pods } = world;
+      const { api, pods } = fixture;
       const left = new Set(LINES);
       const run = async (part: string): Promise<string> => {
         const line = [...left].find((each) => each.includes(part)) ?? "";
         left.delete(line);
-        return await runKubectl(world, line);
+        return await runKubectl(fixture, line);
       };
       const before = await pods.read();
       const [{ metadata: pod }] = before.pods;

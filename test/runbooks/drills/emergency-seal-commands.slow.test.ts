@@ -5,7 +5,7 @@ import { startPostgresql } from "../../support/postgresql.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { answeredBy, approvedBy, carryOut, doneBy, inTurn, skippedBy } from "./carry-out.ts";
 import type { Moment, StepHandler, Script } from "./carry-out.ts";
-import { startDrill, type DrillWorld } from "./drill-world.ts";
+import { startDrill, type DrillFixture } from "./drill-fixture.ts";
 import { reconfigureFromInit } from "./from-init.ts";
 import { ADMIN_ADDRESSES, startIsolatedHosts, type Shell } from "./isolated-hosts.ts";
 import { commandsOf, openShell } from "./operator-shell.ts";
@@ -24,11 +24,11 @@ describeOnBoth(
   "the emergency runbooks' commands",
   (product) => {
     it("work as printed, with the configuration from init", async () => {
-      await using world = await startDrill(
+      await using fixture = await startDrill(
         { product, nodes: 3, multiplier: 5 },
         { runbooks: ["emergency-seal", "reopen-after-seal"] },
       );
-      await using admin = await startAdmin(world);
+      await using admin = await startAdmin(fixture);
 
       await revokeTokens(admin);
       await restrictLogins(admin);
@@ -48,9 +48,9 @@ describeOnBoth(
 
 type Admin = Awaited<ReturnType<typeof startAdmin>>;
 
-async function startAdmin(world: DrillWorld) {
-  const { cluster } = world;
-  const account = await reconfigureFromInit(world);
+async function startAdmin(fixture: DrillFixture) {
+  const { cluster } = fixture;
+  const account = await reconfigureFromInit(fixture);
   const ports = cluster.nodes.map(({ address }) => new URL(address).port);
   const hosts = await startIsolatedHosts(ports, account);
   const history: string[] = [];
@@ -58,7 +58,7 @@ async function startAdmin(world: DrillWorld) {
     await cluster.call(await cluster.activeNode(), method, path, body, token);
   const local: Shell = async (line) => await runLine(line, account);
   return {
-    world,
+    fixture,
     hosts,
     ports,
     history,
@@ -85,9 +85,9 @@ function shown({ run }: Moment["loaded"], part: string): string | undefined {
   return commandsIn(run).find((line) => line.includes(part) && !line.includes("${"));
 }
 
-async function contain({ world }: Admin, measure: string, script: Script, result = "resolved") {
+async function contain({ fixture }: Admin, measure: string, script: Script, result = "resolved") {
   const { ended } = await carryOut(
-    world,
+    fixture,
     { command: "runbook emergency-seal prod reason=leak" },
     { measure: answeredBy("alice", measure), enough: answeredBy("alice", "it is over"), ...script },
   );
@@ -180,7 +180,7 @@ async function disableMethod(admin: Admin, namespace: string): Promise<void> {
 }
 
 async function sealAndReopen(admin: Admin): Promise<void> {
-  const { world, run, hosts, leakToken } = admin;
+  const { fixture, run, hosts, leakToken } = admin;
   const [stolen, other] = [await leakToken(), await leakToken()];
   const atGate: StepHandler = async (moment) => {
     expect(await run(shown(moment.loaded, "audit list"))).toContain("file-b/");
@@ -200,7 +200,7 @@ async function sealAndReopen(admin: Admin): Promise<void> {
   const unseal = await sharesEntered(admin);
   let test = "";
   const { ended } = await carryOut(
-    world,
+    fixture,
     { command: "runbook reopen-after-seal prod" },
     {
       findings: thenDone(async ([search]) => expect(await run(search, stolen.values)).toContain("lookup-self")),
@@ -225,7 +225,7 @@ async function sealAndReopen(admin: Admin): Promise<void> {
       }),
       let_in: thenDone(async ([supervisors, firewall]) => {
         await run(template(admin, "Restart=no"), {}, hosts.node);
-        expect(await hosts.node(`cat /run/systemd/system/${world.cluster.product}.service.d/*`)).toBe(
+        expect(await hosts.node(`cat /run/systemd/system/${fixture.cluster.product}.service.d/*`)).toBe(
           "[Service]\nRestart=no\n",
         );
         await run(supervisors, {}, hosts.node);
@@ -276,9 +276,9 @@ async function raiseFirewall({ run, hosts, ports }: Admin, [block, allow, test]:
 }
 
 /** One node is stopped first, so that the run also shows its commands for an unreachable node. */
-async function sharesEntered({ world, run, history }: Admin): Promise<StepHandler> {
-  const { nodes, unsealKeys, product } = world.cluster;
-  const terminal = await openShell(world);
+async function sharesEntered({ fixture, run, history }: Admin): Promise<StepHandler> {
+  const { nodes, unsealKeys, product } = fixture.cluster;
+  const terminal = await openShell(fixture);
   await nodes.at(-1)?.kill();
   return async (moment) => {
     const [unseal = "", restart] = commandsOf(moment).toReversed();
@@ -292,14 +292,14 @@ async function sharesEntered({ world, run, history }: Admin): Promise<StepHandle
 }
 
 /** A command that this cluster's runs do not show, from the runbook's text. */
-function template({ world: { cluster } }: Admin, part: string): string | undefined {
+function template({ fixture: { cluster } }: Admin, part: string): string | undefined {
   return EMERGENCY_COMMANDS.find((each) => each.includes(part))
     ?.replace(/\$\{service\}/u, cluster.product)
     .replace(/\$\{program\}/u, cluster.product === "vault" ? "vault" : "bao");
 }
 
 async function runConditionalCommands(admin: Admin): Promise<void> {
-  const { cluster } = admin.world;
+  const { cluster } = admin.fixture;
   const node = await cluster.activeNode();
   expect(await admin.run(`VAULT_ADDR=${node.address} ${template(admin, "} status")}`)).toMatch(/Sealed +false/u);
   if (cluster.product === "vault") return;

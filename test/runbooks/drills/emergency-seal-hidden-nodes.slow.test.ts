@@ -4,22 +4,22 @@ import { reconfigure } from "../../deployments/real.ts";
 import { startHaproxy } from "../../support/haproxy.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { answeredBy, carryOut, doneBy, skippedBy } from "./carry-out.ts";
-import { startDrill } from "./drill-world.ts";
+import { startDrill } from "./drill-fixture.ts";
 import { sealedByTwo } from "./sealed-by-two.ts";
 
 jest.setTimeout(400_000);
 
 describeOnBoth(["vault", "openbao", "openssl", "haproxy"], "emergency-seal behind a load balancer", (product) => {
   it("is not verified while a hidden node is unsealed", async () => {
-    await using world = await startDrill({ product, nodes: 3, multiplier: 3 }, { runbooks: ["emergency-seal"] });
-    const { cluster } = world;
+    await using fixture = await startDrill({ product, nodes: 3, multiplier: 3 }, { runbooks: ["emergency-seal"] });
+    const { cluster } = fixture;
     await using balancer = await startHaproxy(cluster.nodes, "active-only");
     // With one expected node, sealwatch does not look for the others' addresses.
-    await reconfigure(world, { nodes: [{ name: "lb", address: balancer.address }], expectedNodes: 1 });
-    await waitFor("the leader", async () => (await world.scrape()).includes("sealwatch_raft_margin{") || undefined);
+    await reconfigure(fixture, { nodes: [{ name: "lb", address: balancer.address }], expectedNodes: 1 });
+    await waitFor("the leader", async () => (await fixture.scrape()).includes("sealwatch_raft_margin{") || undefined);
 
     const { ended } = await carryOut(
-      world,
+      fixture,
       { command: "runbook emergency-seal prod reason=leak" },
       {
         measure: answeredBy("alice", "seal everything"),

@@ -10,7 +10,7 @@ import { answeredBy, approvedBy, carryOut, doneBy, inTurn, mended, skippedBy } f
 import type { CarriedOut, Moment, StepHandler, Script } from "./carry-out.ts";
 import { startIntruder } from "./intruder.ts";
 import { runKubectl } from "./kubectl.ts";
-import { startKubernetesDrill, type KubernetesDrillWorld } from "./on-kubernetes.ts";
+import { startKubernetesDrill, type KubernetesDrillFixture } from "./on-kubernetes.ts";
 import { pathOf } from "./path-of.ts";
 import { endDrill } from "./record.ts";
 import { listTokensOf, LISTS } from "./revocation-list.ts";
@@ -48,24 +48,24 @@ const nothingToDo = mended(async () => {});
 describeOnBoth(NEEDS, "an emergency on Kubernetes", (product) => {
   it("with auto-unseal, a liveness probe and Argo CD: is scaled to 0, and reopened by a restarted sealwatch", async () => {
     await using kms = await startKms(product);
-    await using world = await startKubernetesDrill(
+    await using fixture = await startKubernetesDrill(
       { product, nodes: 3, seal: autoUnsealOf(kms) },
       { ...LISTS, pods: { livenessAfterSeconds: 30, selfHealers: [ARGO_CD] } },
     );
-    await using thief = await startIntruder(world.cluster);
-    await using bystander = await startIntruder(world.cluster);
+    await using thief = await startIntruder(fixture.cluster);
+    await using bystander = await startIntruder(fixture.cluster);
     await thief.getsFrom();
-    await listTokensOf(world, thief);
-    const healing = await specOfArgoCd(world);
+    await listTokensOf(fixture, thief);
+    const healing = await specOfArgoCd(fixture);
     const cluster = "3 pods, auto-unseal, a liveness probe, a played Argo CD";
 
-    const closed = await close(world, { ...CLOSING, stop_healers: approvedBy("alice"), scale: byTwo });
+    const closed = await close(fixture, { ...CLOSING, stop_healers: approvedBy("alice"), scale: byTwo });
 
     expect(closed.ended.run).toMatchObject({ result: "resolved" });
     expect(callsOf(closed)).toEqual(["kubernetes.stop-self-healing", "kubernetes.scale-to-zero"]);
-    await expectStopped(world);
+    await expectStopped(fixture);
     await bystander.getsNothing();
-    await endDrill(world, closed, {
+    await endDrill(fixture, closed, {
       name: "emergency-seal-kubernetes",
       fault: LEAKED,
       cluster,
@@ -73,9 +73,9 @@ describeOnBoth(NEEDS, "an emergency on Kubernetes", (product) => {
       verified: "no pod and no server's process is left, the three claims are, and no read gets anything",
     });
 
-    const startAgain = await world.stopApp();
+    const startAgain = await fixture.stopApp();
     await startAgain();
-    const opened = await carryOut(world, REOPEN, {
+    const opened = await carryOut(fixture, REOPEN, {
       ...OPENING,
       scale_up: byTwo,
       "first.start": nothingToDo,
@@ -91,8 +91,8 @@ describeOnBoth(NEEDS, "an emergency on Kubernetes", (product) => {
     await bystander.getsFrom();
     await thief.getsNothing();
     expect(thief.gotFrom(since)).toEqual([]);
-    expect(await specOfArgoCd(world)).toEqual(healing);
-    await endDrill(world, opened, {
+    expect(await specOfArgoCd(fixture)).toEqual(healing);
+    await endDrill(fixture, opened, {
       name: "reopen-after-seal-kubernetes",
       fault: "scaled to 0 on purpose, and sealwatch was restarted since; one token of a list was stolen",
       cluster,
@@ -104,12 +104,15 @@ describeOnBoth(NEEDS, "an emergency on Kubernetes", (product) => {
 
 describeOnBoth(NEEDS, "other emergencies on Kubernetes", (product) => {
   it("with Shamir: is sealed first, a scaling up is noticed and undone, and the shares open one pod after the other", async () => {
-    await using world = await startKubernetesDrill({ product, nodes: 3 }, { pods: { podManagement: "OrderedReady" } });
-    await using intruder = await startIntruder(world.cluster);
+    await using fixture = await startKubernetesDrill(
+      { product, nodes: 3 },
+      { pods: { podManagement: "OrderedReady" } },
+    );
+    await using intruder = await startIntruder(fixture.cluster);
     await intruder.getsFrom();
     const cluster = "3 pods that start one after the other, Shamir 2 of 3";
 
-    const closed = await close(world, {
+    const closed = await close(fixture, {
       ...CLOSING,
       seal_all: sealedByTwo,
       scale_rest: byTwo,
@@ -118,8 +121,8 @@ describeOnBoth(NEEDS, "other emergencies on Kubernetes", (product) => {
     expect(closed.ended.run).toMatchObject({ result: "resolved" });
     expect(callsOf(closed)[0]).toBe("vault.seal-cluster");
     await intruder.getsNothing();
-    if (product === "vault") await expectStopped(world);
-    await endDrill(world, closed, {
+    if (product === "vault") await expectStopped(fixture);
+    await endDrill(fixture, closed, {
       name: "emergency-seal-kubernetes-shamir",
       fault: LEAKED,
       cluster,
@@ -127,27 +130,27 @@ describeOnBoth(NEEDS, "other emergencies on Kubernetes", (product) => {
       verified: "no read gets anything on any node",
     });
 
-    await patchSet(world, { replicas: 0 });
-    await waitFor("the pods gone", async () => (await world.pods.read()).pods.length === 0 || undefined);
-    const watched = await close(world, {
+    await patchSet(fixture, { replicas: 0 });
+    await waitFor("the pods gone", async () => (await fixture.pods.read()).pods.length === 0 || undefined);
+    const watched = await close(fixture, {
       ...CLOSING,
-      "rounds[0].guard": mended(async () => await patchSet(world, { replicas: 3 })),
+      "rounds[0].guard": mended(async () => await patchSet(fixture, { replicas: 3 })),
       "rounds[0].scale_again": byTwo,
-      "rounds[1].guard": mended(async () => await patchSet(world, { replicas: 3 })),
+      "rounds[1].guard": mended(async () => await patchSet(fixture, { replicas: 3 })),
       "rounds[1].scale_again": inTurn(
-        async ({ loaded }) => void (await reject(world, loaded, "bob", "we do it by hand")),
+        async ({ loaded }) => void (await reject(fixture, loaded, "bob", "we do it by hand")),
         skippedBy("alice", "we do it by hand"),
       ),
       "rounds[1].stop_again": async (moment) => {
-        await asPrinted(world, "kubectl patch")(moment);
-        await waitFor("the pods gone", async () => (await world.pods.read()).pods.length === 0 || undefined);
+        await asPrinted(fixture, "kubectl patch")(moment);
+        await waitFor("the pods gone", async () => (await fixture.pods.read()).pods.length === 0 || undefined);
       },
     });
 
-    await world.slack.waitForMessage((message) => message.broadcast && holds(message, "was scaled up again"));
+    await fixture.slack.waitForMessage((message) => message.broadcast && holds(message, "was scaled up again"));
     expect(pathOf(watched.ended)).not.toContain("reason");
-    await expectStopped(world);
-    await endDrill(world, watched, {
+    await expectStopped(fixture);
+    await endDrill(fixture, watched, {
       name: "emergency-seal-kubernetes-scaled-up",
       fault: "scaled to 0 on purpose; during the watch an administrator scales it to 3",
       cluster,
@@ -155,7 +158,7 @@ describeOnBoth(NEEDS, "other emergencies on Kubernetes", (product) => {
       verified: "the channel was told, and no pod and no server's process is left",
     });
 
-    const opened = await carryOut(world, REOPEN, {
+    const opened = await carryOut(fixture, REOPEN, {
       ...OPENING,
       scale_up: byTwo,
       "first.shares": sharesEntered,
@@ -164,7 +167,7 @@ describeOnBoth(NEEDS, "other emergencies on Kubernetes", (product) => {
 
     expect(opened.ended.run).toMatchObject({ result: "resolved" });
     await intruder.getsFrom();
-    await endDrill(world, opened, {
+    await endDrill(fixture, opened, {
       name: "reopen-after-seal-kubernetes-shamir",
       fault: "scaled to 0 on purpose",
       cluster,
@@ -175,17 +178,17 @@ describeOnBoth(NEEDS, "other emergencies on Kubernetes", (product) => {
 
   it("with `whenScaled: Delete`: is sealed and never scaled, and reopened by restarts of its pods", async () => {
     await using kms = await startKms(product);
-    await using world = await startKubernetesDrill(
+    await using fixture = await startKubernetesDrill(
       { product, nodes: 3, seal: { type: "transit", from: kms } },
       { pods: { whenScaled: "Delete" } },
     );
-    await using intruder = await startIntruder(world.cluster);
+    await using intruder = await startIntruder(fixture.cluster);
     await intruder.getsFrom();
-    const claims = await claimsOf(world);
+    const claims = await claimsOf(fixture);
     const cluster = "3 pods, auto-unseal, `whenScaled: Delete`";
-    const deletePod = asPrinted(world, "kubectl delete pod");
+    const deletePod = asPrinted(fixture, "kubectl delete pod");
 
-    const closed = await close(world, {
+    const closed = await close(fixture, {
       ...CLOSING,
       healing: async (moment) => {
         await Promise.all(kms.nodes.map(async (node) => await kms.call(node, "PUT", "sys/seal")));
@@ -202,10 +205,10 @@ describeOnBoth(NEEDS, "other emergencies on Kubernetes", (product) => {
     expect(closed.ended.run).toMatchObject({ result: "resolved" });
     expect(callsOf(closed)).toEqual(["vault.seal-cluster"]);
     expect(closed.ended.run.briefings?.["healing"]?.text).toContain("Do not scale it to 0");
-    expect((await world.pods.read()).set.spec.replicas).toBe(3);
-    expect(await claimsOf(world)).toEqual(claims);
+    expect((await fixture.pods.read()).set.spec.replicas).toBe(3);
+    expect(await claimsOf(fixture)).toEqual(claims);
     await intruder.getsNothing();
-    await endDrill(world, closed, {
+    await endDrill(fixture, closed, {
       name: "emergency-seal-kubernetes-claims-deleted",
       fault: LEAKED,
       cluster,
@@ -214,7 +217,7 @@ describeOnBoth(NEEDS, "other emergencies on Kubernetes", (product) => {
     });
 
     await Promise.all(kms.nodes.map(async (node) => await node.unseal()));
-    const opened = await carryOut(world, REOPEN, {
+    const opened = await carryOut(fixture, REOPEN, {
       ...OPENING,
       "first.restart": byTwo,
       "first.start": async (moment) => {
@@ -226,9 +229,9 @@ describeOnBoth(NEEDS, "other emergencies on Kubernetes", (product) => {
 
     expect(opened.ended.run).toMatchObject({ result: "resolved" });
     expect(callsOf(opened)).toContain("kubernetes.restart-pod");
-    expect(await claimsOf(world)).toEqual(claims);
+    expect(await claimsOf(fixture)).toEqual(claims);
     await intruder.getsFrom();
-    await endDrill(world, opened, {
+    await endDrill(fixture, opened, {
       name: "reopen-after-seal-kubernetes-restarts",
       fault: "sealed on purpose, with its pods left; the disruption budget forbids the first evictions",
       cluster,
@@ -239,9 +242,9 @@ describeOnBoth(NEEDS, "other emergencies on Kubernetes", (product) => {
 });
 
 /** As under Prometheus, sealwatch has its connections to the nodes before the emergency begins. */
-async function close(world: KubernetesDrillWorld, script: Script): Promise<CarriedOut> {
-  await world.scrape();
-  return await carryOut(world, SEAL, script);
+async function close(fixture: KubernetesDrillFixture, script: Script): Promise<CarriedOut> {
+  await fixture.scrape();
+  return await carryOut(fixture, SEAL, script);
 }
 
 function callsOf({ ended }: CarriedOut): readonly string[] {
@@ -253,32 +256,36 @@ function commandsOf({ loaded: { run } }: Moment): readonly string[] {
 }
 
 /** A person runs the step's command that has this beginning. */
-function asPrinted(world: KubernetesDrillWorld, beginning: string): StepHandler {
-  return async (moment) => await runKubectl(world, commandsOf(moment).find((each) => each.startsWith(beginning)) ?? "");
+function asPrinted(fixture: KubernetesDrillFixture, beginning: string): StepHandler {
+  return async (moment) =>
+    await runKubectl(fixture, commandsOf(moment).find((each) => each.startsWith(beginning)) ?? "");
 }
 
 /** The test's kubelet serves no `kubectl exec`, so the shares go to the node whose pod the step names. */
 async function sharesEntered(moment: Moment): Promise<void> {
   const commands = commandsOf(moment).join();
-  const node = moment.world.cluster.nodes.find(({ name }) => commands.includes(`exec -it -n vault ${name} -- `));
+  const node = moment.fixture.cluster.nodes.find(({ name }) => commands.includes(`exec -it -n vault ${name} -- `));
   if (node === undefined) throw new Error(`no pod is named: ${commands}`);
   await node.unseal();
 }
 
-async function expectStopped(world: KubernetesDrillWorld): Promise<void> {
-  const { set, pods, claims } = await world.pods.read();
+async function expectStopped(fixture: KubernetesDrillFixture): Promise<void> {
+  const { set, pods, claims } = await fixture.pods.read();
   expect([set.spec.replicas, pods.length, claims.length]).toEqual([0, 0, 3]);
-  expect(world.cluster.nodes.filter(({ pid }) => pid !== undefined)).toEqual([]);
+  expect(fixture.cluster.nodes.filter(({ pid }) => pid !== undefined)).toEqual([]);
 }
 
-async function claimsOf({ pods }: KubernetesDrillWorld): Promise<readonly (string | undefined)[]> {
+async function claimsOf({ pods }: KubernetesDrillFixture): Promise<readonly (string | undefined)[]> {
   return (await pods.read()).claims.map(({ metadata }) => metadata.uid);
 }
 
-async function patchSet({ api, pods: { namespace, statefulSet } }: KubernetesDrillWorld, spec: object): Promise<void> {
+async function patchSet(
+  { api, pods: { namespace, statefulSet } }: KubernetesDrillFixture,
+  spec: object,
+): Promise<void> {
   await api.admin("PATCH", apiPathOf({ namespace }, "statefulsets", statefulSet), { spec });
 }
 
-async function specOfArgoCd({ api }: KubernetesDrillWorld): Promise<unknown> {
+async function specOfArgoCd({ api }: KubernetesDrillFixture): Promise<unknown> {
   return ((await api.admin("GET", selfHealerPath(ARGO_CD))) as { readonly spec: unknown }).spec;
 }

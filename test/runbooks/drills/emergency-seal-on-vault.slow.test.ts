@@ -2,7 +2,7 @@ import { expect, it, jest } from "@jest/globals";
 import { describeWith } from "../../support/real.ts";
 import { blockAudit } from "./audit-faults.ts";
 import { answeredBy, approvedBy, carryOut, doneBy, skippedBy, type Script } from "./carry-out.ts";
-import { startDrill } from "./drill-world.ts";
+import { startDrill } from "./drill-fixture.ts";
 import { startIntruder } from "./intruder.ts";
 import { endDrill } from "./record.ts";
 import { listTokensOf, LISTS } from "./revocation-list.ts";
@@ -26,13 +26,13 @@ describeWith(["vault", "openssl"], "emergency-seal on HashiCorp Vault", withBloc
 
 function withBlockedAudit(): void {
   it("seals while an audit device blocks, and has the last node restarted", async () => {
-    await using world = await startDrill(THREE);
-    const { cluster } = world;
+    await using fixture = await startDrill(THREE);
+    const { cluster } = fixture;
     await using intruder = await startIntruder(cluster);
     await intruder.getsFrom();
     await using fault = await blockAudit(cluster, await cluster.activeNode());
 
-    const carried = await carryOut(world, COMMAND, {
+    const carried = await carryOut(fixture, COMMAND, {
       ...UNTIL_SEALED,
       stop_open: closedByHand,
       "rounds[0].guard": skippedBy("alice", "we open it"),
@@ -42,7 +42,7 @@ function withBlockedAudit(): void {
     for (const node of cluster.nodes)
       expect(await cluster.call(node, "GET", "sys/health")).toMatchObject({ statusCode: 503 });
     await intruder.getsNothing();
-    await endDrill(world, carried, {
+    await endDrill(fixture, carried, {
       name: "emergency-seal-blocked-audit",
       fault: `a leaked token in use on every node, and on the leader ${fault.fault}`,
       cluster: "3 nodes, Shamir 2 of 3",
@@ -52,15 +52,15 @@ function withBlockedAudit(): void {
   });
 
   it("revokes a stolen token while an audit device blocks", async () => {
-    await using world = await startDrill(THREE, LISTS);
-    const { cluster } = world;
+    await using fixture = await startDrill(THREE, LISTS);
+    const { cluster } = fixture;
     await using intruder = await startIntruder(cluster);
     await intruder.getsFrom();
-    await listTokensOf(world, intruder);
+    await listTokensOf(fixture, intruder);
     const leader = await cluster.activeNode();
     await using fault = await blockAudit(cluster, leader);
 
-    const carried = await carryOut(world, COMMAND, {
+    const carried = await carryOut(fixture, COMMAND, {
       measure: answeredBy("alice", "one token"),
       which_list: answeredBy("alice", "leaked-ci"),
       revoke_tokens: approvedBy("bob", "carol"),
@@ -72,7 +72,7 @@ function withBlockedAudit(): void {
     expect(await cluster.call(leader, "GET", "payments/database", undefined, intruder.token)).toMatchObject({
       statusCode: 403,
     });
-    await endDrill(world, carried, {
+    await endDrill(fixture, carried, {
       name: "emergency-seal-one-token-blocked-audit",
       fault: `a leaked token that is known, and on the leader ${fault.fault}`,
       cluster: "3 nodes, Shamir 2 of 3",

@@ -11,7 +11,7 @@ import {
   skippedBy,
   triedAgainBy,
 } from "./carry-out.ts";
-import { startDrill } from "./drill-world.ts";
+import { startDrill } from "./drill-fixture.ts";
 import { approve, reject } from "../../support/slack-hands.ts";
 import { prepareLogin, startIntruder } from "./intruder.ts";
 import { endDrill } from "./record.ts";
@@ -24,25 +24,25 @@ const PATIENCE_MS = 240_000;
 const COMMAND = { command: "runbook emergency-seal prod" } as const;
 
 /** Whoever began it, a wrong name, and then a no: nothing is called. */
-const wrongTurns: StepHandler = async ({ world, loaded }: Moment) => {
-  expect(await approve(world, loaded, "alice")).toContain("alice");
-  expect(await approve(world, loaded, "bob", "staging")).toContain("type the cluster's name exactly: prod");
-  expect(await approve(world, loaded, "bob")).toBe("approved");
-  expect(await reject(world, loaded, "carol", "first ask the owner")).toBe("rejected");
+const wrongTurns: StepHandler = async ({ fixture, loaded }: Moment) => {
+  expect(await approve(fixture, loaded, "alice")).toContain("alice");
+  expect(await approve(fixture, loaded, "bob", "staging")).toContain("type the cluster's name exactly: prod");
+  expect(await approve(fixture, loaded, "bob")).toBe("approved");
+  expect(await reject(fixture, loaded, "carol", "first ask the owner")).toBe("rejected");
 };
 
 describeOnBoth(["vault", "openbao", "openssl"], "emergency-seal, where less or more is needed", (product) => {
   it(
     "with a leaked token that is known: its list is revoked after a no and a wrong name, the token is dead on every node, and everybody else goes on",
     async () => {
-      await using world = await startDrill({ product, nodes: 3 }, LISTS);
-      const { cluster } = world;
+      await using fixture = await startDrill({ product, nodes: 3 }, LISTS);
+      const { cluster } = fixture;
       await using intruder = await startIntruder(cluster);
       await using bystander = await startIntruder(cluster);
       await intruder.getsFrom();
-      await listTokensOf(world, intruder);
+      await listTokensOf(fixture, intruder);
 
-      const carried = await carryOut(world, COMMAND, {
+      const carried = await carryOut(fixture, COMMAND, {
         measure: answeredBy("alice", "one token"),
         which_list: answeredBy("alice", "leaked-ci"),
         revoke_tokens: inTurn(
@@ -64,7 +64,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "emergency-seal, where less or m
       expect(run.gates.map(({ outcome }) => outcome)).toEqual(["rejected", "agreed"]);
       await intruder.getsNothing();
       await bystander.getsFrom();
-      await endDrill(world, carried, {
+      await endDrill(fixture, carried, {
         name: "emergency-seal-one-token",
         fault: "a leaked token in use on every node, and known",
         cluster: "3 nodes, Shamir 2 of 3",
@@ -78,15 +78,15 @@ describeOnBoth(["vault", "openbao", "openssl"], "emergency-seal, where less or m
   it(
     "with a frozen node: two seal the others after a rejection, the frozen one is not taken for sealed, and somebody stops its process",
     async () => {
-      await using world = await startDrill({ product, nodes: 3 });
-      const { cluster } = world;
+      await using fixture = await startDrill({ product, nodes: 3 });
+      const { cluster } = fixture;
       await using intruder = await startIntruder(cluster);
       await intruder.getsFrom();
       const leader = await cluster.activeNode();
       const frozen = cluster.nodes.find((node) => node !== leader) ?? leader;
       frozen.suspend();
 
-      const carried = await carryOut(world, COMMAND, {
+      const carried = await carryOut(fixture, COMMAND, {
         measure: answeredBy("alice", "seal everything"),
         reason: answeredBy("alice", "a token leaked"),
         seal_all: inTurn(wrongTurns, triedAgainBy("alice"), sealedByTwo, sealedByTwo),
@@ -107,7 +107,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "emergency-seal, where less or m
         expect((await cluster.call(node, "GET", "sys/seal-status")).body).toMatchObject({ sealed: true });
       expect(frozen.pid).toBeUndefined();
       await intruder.getsNothing();
-      await endDrill(world, carried, {
+      await endDrill(fixture, carried, {
         name: "emergency-seal-frozen-node",
         fault: "a leaked token in use; one standby frozen (SIGSTOP)",
         cluster: "3 nodes, Shamir 2 of 3",
@@ -121,8 +121,8 @@ describeOnBoth(["vault", "openbao", "openssl"], "emergency-seal, where less or m
   it(
     "with logins that are misused: a quota keeps them out, and then the method is disabled by hand, which revokes their tokens",
     async () => {
-      await using world = await startDrill({ product, nodes: 1 });
-      const { cluster } = world;
+      await using fixture = await startDrill({ product, nodes: 1 });
+      const { cluster } = fixture;
       const logIn = await prepareLogin(cluster);
       const { token } = await logIn();
       await using intruder = await startIntruder(cluster, token);
@@ -133,7 +133,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "emergency-seal, where less or m
         enough: answeredBy("alice", "it is over"),
       };
 
-      const blocked = await carryOut(world, COMMAND, {
+      const blocked = await carryOut(fixture, COMMAND, {
         ...questions,
         how: answeredBy("alice", "block"),
         block: approvedBy("erin"),
@@ -145,14 +145,14 @@ describeOnBoth(["vault", "openbao", "openssl"], "emergency-seal, where less or m
       await intruder.getsFrom();
 
       const active = await cluster.activeNode();
-      const disabled = await carryOut(world, COMMAND, {
+      const disabled = await carryOut(fixture, COMMAND, {
         ...questions,
         how: answeredBy("alice", "disable"),
         disable: async () => void (await cluster.call(active, "DELETE", "sys/auth/userpass")),
       });
       expect(disabled.ended.run).toMatchObject({ status: "finished", result: "resolved" });
       await intruder.getsNothing();
-      await endDrill(world, disabled, {
+      await endDrill(fixture, disabled, {
         name: "emergency-seal-one-auth-method",
         fault: "logins of one auth method misused",
         cluster: "1 node, Shamir 2 of 3",

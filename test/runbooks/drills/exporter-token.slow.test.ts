@@ -8,7 +8,7 @@ import { waitFor } from "../../../src/demo/wait-for.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { write } from "../../troubles/operator.ts";
 import { answeredBy, carryOut, doneBy, seeRun, type CarriedOut, type Moment, type StepHandler } from "./carry-out.ts";
-import { startDrill, type DrillWorld } from "./drill-world.ts";
+import { startDrill, type DrillFixture } from "./drill-fixture.ts";
 import { commandsOf, openShell } from "./operator-shell.ts";
 import { pathOf, textOf } from "./path-of.ts";
 import { endDrill } from "./record.ts";
@@ -23,11 +23,11 @@ const Created = z.object({ auth: z.object({ client_token: z.string() }) });
 describeOnBoth(["vault", "openbao", "openssl"], "exporter-token on a real cluster", (product) => {
   it("replaces an expiring token, goes on only when the new one has the right policy, and sees the old one revoked", async () => {
     await using drill = await startWithFile(product);
-    const { world, file, run, keep } = drill;
+    const { fixture, file, run, keep } = drill;
     const old = await drill.endingToken();
 
     const carried = await carryOut(
-      world,
+      fixture,
       { alert: "SealwatchTokenEndsSoon" },
       {
         use: answeredBy("alice", "runbooks too"),
@@ -57,11 +57,11 @@ describeOnBoth(["vault", "openbao", "openssl"], "exporter-token on a real cluste
   describe("in other situations", () => {
     it("distinguishes a missing file, an expired token, a token without any right, an old policy and a sealed cluster", async () => {
       await using drill = await startWithFile(product);
-      const { world, file } = drill;
+      const { fixture, file } = drill;
       const script = { ...FOR_METRICS, ...NEW_TOKEN, replace: drill.runsAll, rewrite: drill.runsAll };
       const mendedAfter = async (fault: () => Promise<unknown>): Promise<string> => {
         await fault();
-        const { ended } = await carryOut(world, COMMAND, script);
+        const { ended } = await carryOut(fixture, COMMAND, script);
         expect(ended.run).toMatchObject({ result: "resolved" });
         await drill.keep(file);
         return textOf(ended, "own");
@@ -74,12 +74,12 @@ describeOnBoth(["vault", "openbao", "openssl"], "exporter-token on a real cluste
       ).toContain("its policy lacks auth/token/lookup-self");
       const policy = `path "sys/audit" { capabilities = ["read"] }`;
       expect(
-        await mendedAfter(async () => await write(world.cluster, "sys/policies/acl/sealwatch-exporter", { policy })),
+        await mendedAfter(async () => await write(fixture.cluster, "sys/policies/acl/sealwatch-exporter", { policy })),
       ).toContain("sys/metrics");
       const expiring = await drill.give({ policies: ["sealwatch-exporter"], ttl: "1s" });
       await waitFor("its end", async () => (await drill.lookUp(expiring)).statusCode === 403 || undefined);
       const carried = await carryOut(
-        world,
+        fixture,
         { alert: "SealwatchCollectorFailing", labels: { collector: "raft" } },
         script,
       );
@@ -91,18 +91,18 @@ describeOnBoth(["vault", "openbao", "openssl"], "exporter-token on a real cluste
         fault: "the token has expired",
         begun: "alert SealwatchCollectorFailing",
       });
-      expect(pathOf((await carryOut(world, COMMAND, {})).ended).at(-1)).toBe("fine");
-      await (await world.cluster.activeNode()).seal();
-      expect(pathOf((await carryOut(world, COMMAND, {})).ended).at(-1)).toBe("leaderless");
+      expect(pathOf((await carryOut(fixture, COMMAND, {})).ended).at(-1)).toBe("fine");
+      await (await fixture.cluster.activeNode()).seal();
+      expect(pathOf((await carryOut(fixture, COMMAND, {})).ended).at(-1)).toBe("leaderless");
     });
 
     it("renews a token in a variable, and replaces it across a restart when it was revoked", async () => {
       await using drill = await startWithFile(product);
-      const { world } = drill;
+      const { fixture } = drill;
       const old = await drill.endingToken();
       await drill.restartWith({ token: { env: "VAULT" } }, old);
 
-      const renewed = await carryOut(world, COMMAND, {
+      const renewed = await carryOut(fixture, COMMAND, {
         ...FOR_METRICS,
         ...NEW_TOKEN,
         replace: async ({ loaded: { run } }) =>
@@ -111,8 +111,8 @@ describeOnBoth(["vault", "openbao", "openssl"], "exporter-token on a real cluste
               "false",
           )),
       });
-      await write(world.cluster, "auth/token/revoke", { token: old });
-      const carried = await carryOut(world, COMMAND, {
+      await write(fixture.cluster, "auth/token/revoke", { token: old });
+      const carried = await carryOut(fixture, COMMAND, {
         ...FOR_METRICS,
         ...NEW_TOKEN,
         replace: async (moment) => {
@@ -128,12 +128,12 @@ describeOnBoth(["vault", "openbao", "openssl"], "exporter-token on a real cluste
 
     it("moves to AppRole, gives its role the policy back, and repairs the login when its secret id is gone and the role is locked", async () => {
       await using drill = await startWithFile(product);
-      const { world, run } = drill;
+      const { fixture, run } = drill;
       const old = await drill.endingToken();
       const secretId = drill.atHome("sealwatch-secret-id");
       let roleId = "";
 
-      const moved = await carryOut(world, COMMAND, {
+      const moved = await carryOut(fixture, COMMAND, {
         ...FOR_METRICS,
         how: answeredBy("alice", "AppRole"),
         approle: async (moment) => {
@@ -150,26 +150,26 @@ describeOnBoth(["vault", "openbao", "openssl"], "exporter-token on a real cluste
       expect(textOf(moved.ended, "done")).toContain("cannot see whether the old token is revoked");
       expect((await drill.lookUp(old)).statusCode).toBe(403);
 
-      await write(world.cluster, "auth/approle/role/sealwatch", { token_policies: "default" });
+      await write(fixture.cluster, "auth/approle/role/sealwatch", { token_policies: "default" });
       await drill.restartWith({});
-      const widened = await carryOut(world, COMMAND, {
+      const widened = await carryOut(fixture, COMMAND, {
         ...FOR_METRICS,
         role: async (moment) => {
-          await write(world.cluster, "auth/approle/role/sealwatch", { token_policies: "sealwatch-exporter" });
+          await write(fixture.cluster, "auth/approle/role/sealwatch", { token_policies: "sealwatch-exporter" });
           await drill.runsAll(moment);
         },
       });
       expect(widened.ended.run).toMatchObject({ result: "resolved" });
       expect(pathOf(widened.ended)).toContain("role");
 
-      await write(world.cluster, "auth/approle/role/sealwatch/secret-id/destroy", {
+      await write(fixture.cluster, "auth/approle/role/sealwatch/secret-id/destroy", {
         secret_id: await drill.keep(secretId),
       });
-      await write(world.cluster, "sys/leases/revoke-prefix/auth/approle/login");
+      await write(fixture.cluster, "sys/leases/revoke-prefix/auth/approle/login");
       const login = { role_id: roleId, secret_id: "wrong" };
       await waitFor("the lock", async () => {
-        const response = await world.cluster.call(
-          await world.cluster.activeNode(),
+        const response = await fixture.cluster.call(
+          await fixture.cluster.activeNode(),
           "PUT",
           "auth/approle/login",
           login,
@@ -177,7 +177,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "exporter-token on a real cluste
         );
         return response.statusCode === 403 || undefined;
       });
-      const carried = await carryOut(world, COMMAND, {
+      const carried = await carryOut(fixture, COMMAND, {
         login: async (moment) =>
           void (await run(commandsOf(moment).join(" && ").replace("ROLE_ID", roleId).replaceAll("ROLE", "sealwatch"))),
       });
@@ -191,14 +191,14 @@ describeOnBoth(["vault", "openbao", "openssl"], "exporter-token on a real cluste
 
 /** A drill in which sealwatch reads its token from a file, and an administrator has a shell. */
 async function startWithFile(product: ServerProduct) {
-  const world = await startDrill(
+  const fixture = await startDrill(
     { product, nodes: 1 },
     { entry: ({ directory }) => ({ token: { file: join(directory, "token") } }) },
   );
-  const { cluster, directory } = world;
+  const { cluster, directory } = fixture;
   const file = join(directory, "token");
-  await writeFile(file, world.env["VAULT"] ?? "");
-  const shell = await openShell(world);
+  await writeFile(file, fixture.env["VAULT"] ?? "");
+  const shell = await openShell(fixture);
   const canaries: string[] = [];
   const keep = async (from: string): Promise<string> => {
     const secret = (await readFile(from, "utf8")).trim();
@@ -216,7 +216,7 @@ async function startWithFile(product: ServerProduct) {
   };
   const runsAll: StepHandler = async (moment) => void (await run(commandsOf(moment).join(" && ")));
   return {
-    world,
+    fixture,
     file,
     keep,
     run,
@@ -226,17 +226,17 @@ async function startWithFile(product: ServerProduct) {
     lookUp: async (token: string) =>
       await cluster.call(await cluster.activeNode(), "GET", "auth/token/lookup-self", undefined, token),
     endingToken: async (): Promise<string> => {
-      await write(cluster, "sys/policies/acl/monitoring", { policy: await world.terminal("policy", "exporter") });
+      await write(cluster, "sys/policies/acl/monitoring", { policy: await fixture.terminal("policy", "exporter") });
       const token = await give({ policies: ["monitoring"], ttl: "768h" });
       await write(cluster, "auth/token/renew", { token, increment: "24h" });
       return token;
     },
-    restartWith: async (access: object, variable?: string) => await restartWith(world, access, variable),
+    restartWith: async (access: object, variable?: string) => await restartWith(fixture, access, variable),
     end: async (carried: CarriedOut, story: { name: string; fault: string; begun?: string }): Promise<void> => {
       expect(carried.ended.run).toMatchObject({ result: "resolved" });
       const reads = /^sealwatch_collector_success\S+"raft"\S* 1$/mu;
-      await waitFor("a scrape that reads raft", async () => reads.test(await world.scrape()) || undefined);
-      await endDrill({ ...world, secrets: () => [...world.secrets(), ...canaries] }, carried, {
+      await waitFor("a scrape that reads raft", async () => reads.test(await fixture.scrape()) || undefined);
+      await endDrill({ ...fixture, secrets: () => [...fixture.secrets(), ...canaries] }, carried, {
         begun: "/vault runbook exporter-token",
         ...story,
         name: `exporter-token-${story.name}`,
@@ -244,12 +244,16 @@ async function startWithFile(product: ServerProduct) {
         verified: "a scrape reads raft again, and no token or secret id is anywhere",
       });
     },
-    [Symbol.asyncDispose]: async () => await world[Symbol.asyncDispose](),
+    [Symbol.asyncDispose]: async () => await fixture[Symbol.asyncDispose](),
   };
 }
 
 /** Restarts sealwatch with `access` in place of the cluster's token. */
-async function restartWith({ stopApp, configFile, env }: DrillWorld, access: object, variable?: string): Promise<void> {
+async function restartWith(
+  { stopApp, configFile, env }: DrillFixture,
+  access: object,
+  variable?: string,
+): Promise<void> {
   const start = await stopApp();
   const config = z
     .looseObject({ clusters: z.array(z.looseObject({})) })
@@ -260,8 +264,8 @@ async function restartWith({ stopApp, configFile, env }: DrillWorld, access: obj
   await start();
 }
 
-async function waitForText({ world, loaded }: Moment, text: string): Promise<void> {
-  await seeRun(world, loaded.run.id, `shows ${text}`, ({ run }) =>
+async function waitForText({ fixture, loaded }: Moment, text: string): Promise<void> {
+  await seeRun(fixture, loaded.run.id, `shows ${text}`, ({ run }) =>
     JSON.stringify(run.status === "open" ? run.phase : {}).includes(text),
   );
 }

@@ -1,7 +1,7 @@
 import { expect, it, jest } from "@jest/globals";
 import { describeOnBoth } from "../../support/real.ts";
 import { carryOut } from "./carry-out.ts";
-import { startDrill } from "./drill-world.ts";
+import { startDrill } from "./drill-fixture.ts";
 import { loseQuorum } from "./lose-quorum.ts";
 import { textOf } from "./path-of.ts";
 import { endDrill } from "./record.ts";
@@ -10,13 +10,13 @@ jest.setTimeout(240_000);
 
 describeOnBoth(["vault", "openbao", "openssl"], "first-look on a real cluster", (product) => {
   it("counts the unreachable nodes, and finds no leader", async () => {
-    await using world = await startDrill({ product, nodes: 3 });
-    await loseQuorum(world);
+    await using fixture = await startDrill({ product, nodes: 3 });
+    await loseQuorum(fixture);
 
-    const result = await carryOut(world, { command: "runbook first-look prod" }, {});
+    const result = await carryOut(fixture, { command: "runbook first-look prod" }, {});
     expect(textOf(result.ended, "nodes")).toBe("1 of 3 nodes unsealed, 0 sealed, 2 unreachable.");
     expect(textOf(result.ended, "leader")).toBe("No leader.");
-    await endDrill(world, result, {
+    await endDrill(fixture, result, {
       name: "first-look-two-nodes-killed",
       fault: "the leader and a standby killed",
       cluster: "3 nodes, Shamir 2 of 3",

@@ -4,7 +4,7 @@ import { parse, stringify } from "yaml";
 import { packageRoot } from "../../../src/lib/package/files.ts";
 import { runLine, type Account } from "../../acceptance/quick-start-shell.ts";
 import { requireBinary } from "../../support/binaries.ts";
-import type { DrillWorld } from "./drill-world.ts";
+import type { DrillFixture } from "./drill-fixture.ts";
 
 const SCRIPTS = {
   sealwatch: `exec "${process.execPath}" "${join(packageRoot, "src/main.ts")}" "$@"`,
@@ -23,7 +23,7 @@ export async function reconfigureFromInit({
   configFile,
   env,
   stopApp,
-}: DrillWorld): Promise<Account> {
+}: DrillFixture): Promise<Account> {
   const home = join(directory, "admin");
   await mkdir(home);
   await symlink(requireBinary(cluster.product), join(home, cluster.product === "vault" ? "vault" : "bao"));

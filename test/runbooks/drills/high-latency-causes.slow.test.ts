@@ -5,7 +5,7 @@ import { describeOnBoth } from "../../support/real.ts";
 import { startRequestLoop } from "../../support/request-loop.ts";
 import { slowDownDisk } from "../../support/slow-disk.ts";
 import { answeredBy, approvedBy, carryOut, skippedBy } from "./carry-out.ts";
-import { startDrill } from "./drill-world.ts";
+import { startDrill } from "./drill-fixture.ts";
 import { endDrill } from "./record.ts";
 import { respondsInTime, leasesOf, saidBy, startWriter, stepsOf, writeMs } from "./slowness.ts";
 
@@ -21,8 +21,8 @@ describeOnBoth(
   (product) => {
     it("with an audit device that blocks: everything with a token hangs, health does not, and the audit is named", async () => {
       await using collector = await startAuditCollector();
-      await using world = await startDrill({ product, ...THREE, audit: [collector.device] });
-      const { cluster } = world;
+      await using fixture = await startDrill({ product, ...THREE, audit: [collector.device] });
+      const { cluster } = fixture;
       const active = await cluster.activeNode();
       const token = await cluster.createToken(`path "auth/token/lookup-self" { capabilities = ["read"] }`);
       await using client = startRequestLoop({
@@ -38,11 +38,11 @@ describeOnBoth(
       collector.stall();
       await waitFor("the hang", async () => ((await respondsInTime(active, token)) ? undefined : true));
 
-      const carried = await carryOut(world, COMMAND, {});
+      const carried = await carryOut(fixture, COMMAND, {});
 
       expect(carried.ended.run).toMatchObject({ status: "finished", result: "stopped" });
       expect(stepsOf(carried.ended).at(-1)).toBe("audit");
-      const said = await saidBy(world, carried.ended);
+      const said = await saidBy(fixture, carried.ended);
       expect(said).toMatch(
         /Audit device: sys\/health answered in [\d.]+ ms, but \d of \d authenticated reads timed out after 2 s/u,
       );
@@ -52,7 +52,7 @@ describeOnBoth(
       expect(await respondsInTime(active, token)).toBe(false);
       collector.goOn();
       await waitFor("an answer", async () => ((await respondsInTime(active, token)) ? true : undefined));
-      await endDrill(world, carried, {
+      await endDrill(fixture, carried, {
         name: "high-latency-blocked-audit",
         fault: "what takes the audit entries over a socket stops reading",
         cluster: "3 nodes, two audit files and a socket",
@@ -63,8 +63,8 @@ describeOnBoth(
     });
 
     it("with a storm of leases: it is named, with how many come every second", async () => {
-      await using world = await startDrill({ product, ...THREE });
-      const { cluster } = world;
+      await using fixture = await startDrill({ product, ...THREE });
+      const { cluster } = fixture;
       const active = await cluster.activeNode();
       const token = await cluster.createToken(`path "auth/token/create" { capabilities = ["update"] }`);
       const body = JSON.stringify({ ttl: "1h" });
@@ -83,18 +83,18 @@ describeOnBoth(
         timeoutMs: 60_000,
       });
 
-      const carried = await carryOut(world, COMMAND, {});
+      const carried = await carryOut(fixture, COMMAND, {});
 
       expect(carried.ended.run).toMatchObject({ status: "finished", result: "stopped" });
       expect(stepsOf(carried.ended).at(-1)).toBe("leases");
-      const said = await saidBy(world, carried.ended);
+      const said = await saidBy(fixture, carried.ended);
       expect(said).toMatch(/Lease storm: \d{4,} leases, \d+ more every second/u);
       expect(said).toContain("Start the runbook lease-explosion");
       expect(storm.statuses()).toEqual([200]);
       await storm.stop();
       const made = await leasesOf(cluster, active);
       expect(made).toBeGreaterThan(1000);
-      await endDrill(world, carried, {
+      await endDrill(fixture, carried, {
         name: "high-latency-lease-storm",
         fault: "one program makes a token for each of its requests, twelve at a time",
         cluster: "3 nodes",
@@ -107,21 +107,21 @@ describeOnBoth(
 
 describeOnBoth(["vault", "openbao", "strace"], "high-latency on a real cluster with a slow disk", (product) => {
   it("of the leader, which cannot be repaired now: the leadership is handed over to a node whose disk is fast", async () => {
-    await using world = await startDrill({ product, ...THREE });
-    const { cluster } = world;
+    await using fixture = await startDrill({ product, ...THREE });
+    const { cluster } = fixture;
     const active = await cluster.activeNode();
     await using writer = await startWriter(cluster);
     await using disk = slowDownDisk(active.pid ?? 0, 150);
     await waitFor("the slow disk", async () => ((await writeMs(cluster)) > 150 ? true : undefined));
 
-    const carried = await carryOut(world, COMMAND, {
+    const carried = await carryOut(fixture, COMMAND, {
       repair: skippedBy("alice", "the volume cannot be changed before the morning"),
       hand_over: answeredBy("alice", "yes"),
       step_down: approvedBy("bob"),
     });
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
-    const said = await saidBy(world, carried.ended);
+    const said = await saidBy(fixture, carried.ended);
     expect(said).toMatch(/Slow storage: Raft commit \d+ ms \(leader disk \d+ ms\)/u);
     expect(said).toContain(`Only \`${active.name}\` is slow.`);
     const now = await cluster.activeNode();
@@ -129,7 +129,7 @@ describeOnBoth(["vault", "openbao", "strace"], "high-latency on a real cluster w
     expect(await writeMs(cluster)).toBeLessThan(100);
     expect(writer.statuses()).toContain(204);
     await disk.mend();
-    await endDrill(world, carried, {
+    await endDrill(fixture, carried, {
       name: "high-latency-slow-disk",
       fault: "every fdatasync of the leader takes 150 ms longer",
       cluster: "3 nodes",

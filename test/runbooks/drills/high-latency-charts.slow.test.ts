@@ -4,7 +4,7 @@ import { startPrometheus, type RunningPrometheus } from "../../support/prometheu
 import { describeOnBoth } from "../../support/real.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
 import { carryOut, mended } from "./carry-out.ts";
-import { startDrill } from "./drill-world.ts";
+import { startDrill } from "./drill-fixture.ts";
 import { endDrill } from "./record.ts";
 import { saidBy, startWriter, writeMs } from "./slowness.ts";
 
@@ -30,7 +30,7 @@ describeOnBoth(
         rules: [],
         past: calmHour(Date.now() / 1000),
       });
-      await using world = await startDrill(
+      await using fixture = await startDrill(
         { product, nodes: 3, tls: false, links: true },
         {
           config: () => ({
@@ -39,7 +39,7 @@ describeOnBoth(
           }),
         },
       );
-      const { app, cluster, slack } = world;
+      const { app, cluster, slack } = fixture;
       await prometheus.scrape([{ job: "sealwatch", targets: [new URL(app.address).host], intervalMs: 2000 }]);
       const active = await cluster.activeNode();
       await using writer = await startWriter(cluster);
@@ -54,13 +54,13 @@ describeOnBoth(
       });
 
       const carried = await carryOut(
-        world,
+        fixture,
         { command: "runbook high-latency prod" },
         { repair: mended(async () => others.forEach(({ link }) => link?.mend())) },
       );
 
       expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
-      expect(await saidBy(world, carried.ended)).toContain("Slow network: Raft commit ");
+      expect(await saidBy(fixture, carried.ended)).toContain("Slow network: Raft commit ");
       const { requests_before: requests, commits_before: commits, leases_before: leases } = carried.ended.run.results;
       expect([requests, commits, leases]).toMatchObject([
         { first: CALM_MS },
@@ -84,7 +84,7 @@ describeOnBoth(
       for (const { bytes } of charts) expect(Buffer.from(bytes.subarray(0, PNG.length))).toEqual(PNG);
       expect(writer.statuses()).toEqual([204]);
       expect(await writeMs(cluster)).toBeLessThan(100);
-      await endDrill(world, carried, {
+      await endDrill(fixture, carried, {
         name: "high-latency-slow-network-with-charts",
         fault: "what goes to the followers and back takes 120 ms longer, while a Prometheus scrapes sealwatch",
         cluster: "3 nodes, and a Prometheus that has kept a calm hour",

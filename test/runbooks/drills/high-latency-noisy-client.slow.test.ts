@@ -4,7 +4,7 @@ import { waitFor } from "../../../src/demo/wait-for.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { startRequestLoop } from "../../support/request-loop.ts";
 import { approvedBy, carryOut, type StepHandler } from "./carry-out.ts";
-import { startDrill } from "./drill-world.ts";
+import { startDrill } from "./drill-fixture.ts";
 import { confirmWork } from "../../support/slack-hands.ts";
 import { endDrill } from "./record.ts";
 import { inFlight, saidBy } from "./slowness.ts";
@@ -21,8 +21,8 @@ const THREE = { nodes: 3, tls: false, multiplier: 5 } as const;
 
 describeOnBoth(["vault", "openbao"], "high-latency on a real cluster", (product) => {
   it("with one noisy client: it is named, limited on its mount, repaired, and the quota is taken away again", async () => {
-    await using world = await startDrill({ product, ...THREE });
-    const { cluster } = world;
+    await using fixture = await startDrill({ product, ...THREE });
+    const { cluster } = fixture;
     const active = await cluster.activeNode();
     await cluster.call(active, "POST", "sys/mounts/team", { type: "kv" });
     await cluster.call(active, "POST", "team/app", { answer: "4".repeat(LARGE) });
@@ -37,7 +37,7 @@ describeOnBoth(["vault", "openbao"], "high-latency on a real cluster", (product)
       pauseMs: 0,
     });
     await waitFor("the noise", async () => ((await inFlight(cluster)) > 10 ? true : undefined));
-    const repaired: StepHandler = async ({ world: at, loaded }) => {
+    const repaired: StepHandler = async ({ fixture: at, loaded }) => {
       const { body } = await cluster.call(active, "GET", QUOTA);
       expect(body).toMatchObject({ data: { path: "team/", interval: 1 } });
       expect(client.statuses()).toContain(429);
@@ -46,15 +46,17 @@ describeOnBoth(["vault", "openbao"], "high-latency on a real cluster", (product)
     };
 
     const carried = await carryOut(
-      world,
+      fixture,
       { alert: "RequestsAreSlow", labels: { runbook: "high-latency" } },
       { limit: approvedBy("alice"), repair_client: repaired, unlimit: approvedBy("alice") },
     );
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
-    expect(await saidBy(world, carried.ended)).toMatch(/Noisy client: [\d.]+ requests in flight, .* mostly on team\//u);
+    expect(await saidBy(fixture, carried.ended)).toMatch(
+      /Noisy client: [\d.]+ requests in flight, .* mostly on team\//u,
+    );
     expect(await cluster.call(active, "GET", QUOTA)).toMatchObject({ statusCode: 404 });
-    expect(JSON.stringify(world.slack.payloads())).not.toContain(token);
-    await endDrill(world, carried, {
+    expect(JSON.stringify(fixture.slack.payloads())).not.toContain(token);
+    await endDrill(fixture, carried, {
       name: "high-latency-one-noisy-client",
       fault: "one client reads the same large secret dozens of times at once, again and again",
       cluster: "3 nodes",

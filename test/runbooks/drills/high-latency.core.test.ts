@@ -1,7 +1,7 @@
 import { expect, it, jest } from "@jest/globals";
 import { describeOnBoth } from "../../support/real.ts";
 import { carryOut, mended } from "./carry-out.ts";
-import { startDrill } from "./drill-world.ts";
+import { startDrill } from "./drill-fixture.ts";
 import { endDrill } from "./record.ts";
 import { saidBy, startWriter, stepsOf, writeMs } from "./slowness.ts";
 
@@ -12,17 +12,17 @@ const THREE = { nodes: 3, tls: false, multiplier: 5 } as const;
 
 describeOnBoth(["vault", "openbao"], "high-latency on a real cluster", (product) => {
   it("with nothing wrong: it measures, says healthy and ends", async () => {
-    await using world = await startDrill({ product, ...THREE });
+    await using fixture = await startDrill({ product, ...THREE });
 
-    const carried = await carryOut(world, { command: "runbook high-latency prod" }, {});
+    const carried = await carryOut(fixture, { command: "runbook high-latency prod" }, {});
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
     // The drill has no backups, and that is reported too.
-    expect(await saidBy(world, carried.ended)).toMatch(
+    expect(await saidBy(fixture, carried.ended)).toMatch(
       /Latency is normal now: requests average .*Also found: prod has no recent backup/su,
     );
     expect(stepsOf(carried.ended).at(-1)).toBe("measure");
-    await endDrill(world, carried, {
+    await endDrill(fixture, carried, {
       name: "high-latency-healthy",
       fault: "none",
       cluster: "3 nodes",
@@ -32,26 +32,26 @@ describeOnBoth(["vault", "openbao"], "high-latency on a real cluster", (product)
   });
 
   it("with a slow network between the nodes: it is distinguished from a slow disk, and watched until it is fast", async () => {
-    await using world = await startDrill({ product, ...THREE, links: true });
-    const { cluster } = world;
+    await using fixture = await startDrill({ product, ...THREE, links: true });
+    const { cluster } = fixture;
     const active = await cluster.activeNode();
     await using writer = await startWriter(cluster);
     const others = cluster.nodes.filter((node) => node !== active);
     for (const { link } of others) link?.delay(60);
 
     const carried = await carryOut(
-      world,
+      fixture,
       { command: "runbook high-latency prod" },
       { repair: mended(async () => others.forEach(({ link }) => link?.mend())) },
     );
 
-    expect(await saidBy(world, carried.ended)).toMatch(
+    expect(await saidBy(fixture, carried.ended)).toMatch(
       /Slow network: Raft commit \d+ ms \(round trip \d+ ms, leader disk/u,
     );
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
     expect(writer.statuses()).toEqual([204]);
     expect(await writeMs(cluster)).toBeLessThan(100);
-    await endDrill(world, carried, {
+    await endDrill(fixture, carried, {
       name: "high-latency-slow-network",
       fault: "what goes to the followers and back takes 120 ms longer",
       cluster: "3 nodes",

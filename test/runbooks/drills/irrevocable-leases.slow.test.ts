@@ -14,7 +14,7 @@ import {
   triedAgainBy,
   type StepHandler,
 } from "./carry-out.ts";
-import { startDrill } from "./drill-world.ts";
+import { startDrill } from "./drill-fixture.ts";
 import { commandsOf, openShell } from "./operator-shell.ts";
 import { textOf } from "./path-of.ts";
 import { endDrill } from "./record.ts";
@@ -28,9 +28,9 @@ describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "irrevocable-lease
   it(
     "with a database that will not drop two users: a retry revokes only what was repaired, and a healthy lease lives on",
     async () => {
-      await using world = await startDrill({ product, nodes: 1 });
+      await using fixture = await startDrill({ product, nodes: 1 });
       await using database = await startPostgresql();
-      const { cluster } = world;
+      const { cluster } = fixture;
       const { accessor, lend } = await mountDatabase(cluster, database);
       const [first, second, healthy] = [await lend(), await lend(), await lend()];
       for (const lent of [first, second]) await makeIrrevocable(cluster, database, lent);
@@ -48,7 +48,7 @@ describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "irrevocable-lease
       };
 
       const carried = await carryOut(
-        world,
+        fixture,
         { alert: "VaultLeasesIrrevocable", labels: { mount: "database/", mount_accessor: accessor } },
         { repair: repairsOne, revoke: inTurn(approvedBy("bob"), repairsTheOther, approvedBy("bob")) },
       );
@@ -60,8 +60,8 @@ describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "irrevocable-lease
       expect(await lentUsers(database)).toEqual([healthy.data.username]);
       expect(await logsIn(database, healthy)).toBe(true);
       expect(await leaseIds(cluster)).toEqual([healthy.lease_id]);
-      const secrets = () => [...world.secrets(), PASSWORD, first.data.password, first.lease_id];
-      await endDrill({ ...world, secrets }, carried, {
+      const secrets = () => [...fixture.secrets(), PASSWORD, first.data.password, first.lease_id];
+      await endDrill({ ...fixture, secrets }, carried, {
         name: "irrevocable-leases-repaired",
         fault: "PostgreSQL will not drop the users of two leases; it still refuses one at the first retry",
         cluster: "1 node, Shamir 2 of 3",
@@ -76,13 +76,13 @@ describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "irrevocable-lease
     it(
       "a user that was dropped by hand is forced with the printed commands, and a healthy lease lives on",
       async () => {
-        await using world = await startDrill({ product, nodes: 3, multiplier: 5 });
+        await using fixture = await startDrill({ product, nodes: 3, multiplier: 5 });
         await using database = await startPostgresql();
-        const { cluster } = world;
+        const { cluster } = fixture;
         const { lend } = await mountDatabase(cluster, database);
         const [stuck, healthy] = [await lend(), await lend()];
         await makeIrrevocable(cluster, database, stuck);
-        const shell = await openShell(world);
+        const shell = await openShell(fixture);
         await shell(
           `${product === "vault" ? "vault" : "bao"} login -no-print -address=${(await cluster.activeNode()).address}`,
           cluster.rootToken,
@@ -101,14 +101,14 @@ describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "irrevocable-lease
         const refused = () => inTurn(approvedBy("bob"), skippedBy("alice", "the database still refuses"));
         const command = { command: "runbook irrevocable-leases" };
 
-        const early = await carryOut(world, command, {
+        const early = await carryOut(fixture, command, {
           ...beyondRepair,
           revoke: refused(),
           removed: answeredBy("alice", "not yet"),
         });
         expect(early.ended.run).toMatchObject({ status: "finished", result: "stopped" });
         expect(await logsIn(database, stuck)).toBe(true);
-        const carried = await carryOut(world, command, {
+        const carried = await carryOut(fixture, command, {
           ...beyondRepair,
           revoke: refused(),
           removed: dropsTheUser,
@@ -119,7 +119,7 @@ describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "irrevocable-lease
         expect(textOf(carried.ended, "done")).toContain("only your word");
         expect(await leaseIds(cluster)).toEqual([healthy.lease_id]);
         expect(await logsIn(database, healthy)).toBe(true);
-        await endDrill(world, carried, {
+        await endDrill(fixture, carried, {
           name: "irrevocable-leases-forced",
           fault:
             "PostgreSQL refuses every retry; a first run stops because the user is still there, then it is dropped by hand",

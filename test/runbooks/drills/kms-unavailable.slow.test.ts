@@ -11,13 +11,13 @@ import { disableTransitKey, enableTransitKey } from "../../support/transit-key.t
 import { restart } from "../../troubles/operator.ts";
 import { AUTO_UNSEALED, isSealed, restartSealed, startAutoUnsealed, startKms } from "./auto-unsealed.ts";
 import { answeredBy, carryOut, doneBy, mended, seeRun, type StepHandler } from "./carry-out.ts";
-import { startDrill, type DrillWorld } from "./drill-world.ts";
+import { startDrill, type DrillFixture } from "./drill-fixture.ts";
 import { openShell } from "./operator-shell.ts";
 import { endDrill } from "./record.ts";
 import { standbysOf, stepsOf, allTextOf } from "./seen.ts";
 
 /** A backup without the key gets a successful response. OpenBao's holds nothing; Vault's has the data and lacks its end. */
-async function expectBrokenBackup({ cluster, directory }: DrillWorld): Promise<void> {
+async function expectBrokenBackup({ cluster, directory }: DrillFixture): Promise<void> {
   const active = await cluster.activeNode();
   const backup = await cluster.call(active, "GET", "sys/storage/raft/snapshot");
   expect(backup.statusCode).toBe(200);
@@ -37,13 +37,13 @@ async function expectBrokenBackup({ cluster, directory }: DrillWorld): Promise<v
 describeOnBoth(["vault", "openbao", "openssl"], "kms-unavailable on a real cluster", (product) => {
   it("with the key disabled: nothing is restarted, a second node that somebody restarts is seen, and both unseal by themselves when the key is back", async () => {
     await using kms = await startKms(product);
-    await using world = await startAutoUnsealed(kms);
-    const { cluster } = world;
+    await using fixture = await startAutoUnsealed(kms);
+    const { cluster } = fixture;
     const [first, second] = await standbysOf(cluster);
     const survivor = (await cluster.activeNode()).pid;
     await disableTransitKey(kms, "prod");
-    await restartSealed(world, first);
-    const enabled: StepHandler = async ({ world: drill, loaded }) => {
+    await restartSealed(fixture, first);
+    const enabled: StepHandler = async ({ fixture: drill, loaded }) => {
       await seeRun(
         drill,
         loaded.run.id,
@@ -57,12 +57,12 @@ describeOnBoth(["vault", "openbao", "openssl"], "kms-unavailable on a real clust
     };
 
     const carried = await carryOut(
-      world,
+      fixture,
       { alert: "VaultKmsUnavailable" },
       {
         state: answeredBy("alice", "disabled"),
         freeze: async (moment) => {
-          await restartSealed(world, second);
+          await restartSealed(fixture, second);
           await doneBy("alice")(moment);
         },
         returns: enabled,
@@ -72,10 +72,10 @@ describeOnBoth(["vault", "openbao", "openssl"], "kms-unavailable on a real clust
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
     expect(stepsOf(carried.ended)).toMatchObject({ back: "done", restart: "done", "verify[0].caught_up": "done" });
     expect(Object.keys(stepsOf(carried.ended)).filter((step) => step.endsWith(".again"))).toEqual([]);
-    for (const node of cluster.nodes) expect(await isSealed(world, node)).toBe(false);
+    for (const node of cluster.nodes) expect(await isSealed(fixture, node)).toBe(false);
     expect((await cluster.activeNode()).pid).toBeDefined();
     expect(cluster.nodes.map(({ pid }) => pid)).toContain(survivor);
-    await endDrill(world, carried, {
+    await endDrill(fixture, carried, {
       name: "kms-unavailable-key-disabled",
       fault: "the key is disabled and one node restarted; while people are asked, another restarts too",
       cluster: AUTO_UNSEALED,
@@ -88,8 +88,8 @@ describeOnBoth(["vault", "openbao", "openssl"], "kms-unavailable on a real clust
 describeOnBoth(["vault", "openbao", "openssl"], "kms-unavailable on a real cluster", (product) => {
   it("with the key deleted for good: what is unsealed is saved and kept, and nothing is restarted", async () => {
     await using kms = await startKms(product);
-    await using world = await startAutoUnsealed(kms);
-    const { cluster } = world;
+    await using fixture = await startAutoUnsealed(kms);
+    const { cluster } = fixture;
     await cluster.call(await cluster.activeNode(), "POST", "sys/mounts/kv", { type: "kv" });
     await cluster.call(await cluster.activeNode(), "POST", "kv/payroll", { iban: "kept" });
     const key = "transit/keys/unseal-prod";
@@ -99,13 +99,13 @@ describeOnBoth(["vault", "openbao", "openssl"], "kms-unavailable on a real clust
     let exported: unknown;
 
     const carried = await carryOut(
-      world,
+      fixture,
       { command: "runbook kms-unavailable prod" },
       {
         state: answeredBy("alice", "destroyed"),
         freeze: doneBy("alice"),
         rescue: async (moment) => {
-          await expectBrokenBackup(world);
+          await expectBrokenBackup(fixture);
           exported = (await cluster.call(await cluster.activeNode(), "GET", "kv/payroll")).body;
           await doneBy("alice")(moment);
         },
@@ -117,8 +117,8 @@ describeOnBoth(["vault", "openbao", "openssl"], "kms-unavailable on a real clust
     expect(stepsOf(carried.ended)).toMatchObject({ rescue: "done", restart: "skipped", returns: "skipped" });
     expect(exported).toMatchObject({ data: { iban: "kept" } });
     expect(cluster.nodes.map(({ pid }) => pid)).toEqual(processes);
-    for (const node of cluster.nodes) expect(await isSealed(world, node)).toBe(false);
-    await endDrill(world, carried, {
+    for (const node of cluster.nodes) expect(await isSealed(fixture, node)).toBe(false);
+    await endDrill(fixture, carried, {
       name: "kms-unavailable-key-deleted",
       fault: "the key is deleted while all nodes are unsealed",
       cluster: AUTO_UNSEALED,
@@ -138,21 +138,21 @@ describe("with the key in sealwatch's configuration", () => {
       await writeFile(file, token, { mode: 0o600 });
       const { address } = await kms.activeNode();
       const transit = { address, keyName: "unseal-prod", version: 1, token: { file }, tls: { caFile: kms.caFile } };
-      await using world = await startDrill(
+      await using fixture = await startDrill(
         { product, nodes: 3, seal: { type: "transit", from: kms } },
         { entry: () => ({ kmsKeys: [{ name: "unseal", transit }] }) },
       );
-      const { cluster } = world;
+      const { cluster } = fixture;
       const [standby] = await standbysOf(cluster);
       await disableTransitKey(kms, "prod");
-      await restartSealed(world, standby);
+      await restartSealed(fixture, standby);
       const processes = cluster.nodes.map(({ pid }) => pid);
-      const asOwner = await openShell({ ...world, cluster: kms });
+      const asOwner = await openShell({ ...fixture, cluster: kms });
       const login = `${product === "vault" ? "vault" : "bao"} login -no-print -address=${address}`;
       expect((await asOwner(login, kms.rootToken)).code).toBe(0);
 
       const carried = await carryOut(
-        world,
+        fixture,
         { alert: "VaultKmsKeyDisabled" },
         {
           freeze: doneBy("alice"),
@@ -160,7 +160,7 @@ describe("with the key in sealwatch's configuration", () => {
             const instruction = run.status === "open" && run.phase.name === "manual" ? run.phase.text : "";
             const [, command = "false"] = /```\n(.+)\n```/u.exec(instruction) ?? [];
             expect(command).toContain("min_decryption_version=1");
-            expect(await isSealed(world, standby)).toBe(true);
+            expect(await isSealed(fixture, standby)).toBe(true);
             expect((await asOwner(command)).code).toBe(0);
           },
           returns: async () => await Promise.resolve(),
@@ -171,9 +171,9 @@ describe("with the key in sealwatch's configuration", () => {
       expect(stepsOf(carried.ended)).toMatchObject({ state: "skipped", key_back: "done", key_end: "done" });
       expect(allTextOf(carried.ended)).toContain("Key unseal (transit) is disabled");
       expect(allTextOf(carried.ended)).toContain("sealwatch's own identity");
-      for (const node of cluster.nodes) expect(await isSealed(world, node)).toBe(false);
+      for (const node of cluster.nodes) expect(await isSealed(fixture, node)).toBe(false);
       expect(cluster.nodes.map(({ pid }) => pid)).toEqual(processes);
-      await endDrill({ ...world, secrets: () => [...world.secrets(), token] }, carried, {
+      await endDrill({ ...fixture, secrets: () => [...fixture.secrets(), token] }, carried, {
         name: "kms-unavailable-key-seen-disabled",
         fault: "the key, which sealwatch reads, is disabled and one node restarted",
         cluster: AUTO_UNSEALED,
@@ -189,13 +189,13 @@ describe("with every node unsealed", () => {
   describeWith(["vault", "openssl"], "kms-unavailable on HashiCorp Vault", () => {
     it("ends by itself when the leader can use the key service again", async () => {
       await using kms = await startKms("vault");
-      await using world = await startDrill({
+      await using fixture = await startDrill({
         product: "vault",
         nodes: 3,
         multiplier: 5,
         seal: { type: "transit", from: kms },
       });
-      const { cluster } = world;
+      const { cluster } = fixture;
       const isHealthy = async (): Promise<boolean> => {
         const { body } = await cluster.call(await cluster.activeNode(), "GET", "sys/seal-backend-status");
         return (body as { healthy: boolean }).healthy;
@@ -204,13 +204,13 @@ describe("with every node unsealed", () => {
       await cluster.call(await cluster.activeNode(), "PUT", "sys/step-down");
       await waitFor(
         "the leader miss it",
-        async () => /^sealwatch_kms_unreachable_seconds\S+ (?!0$)/mu.test(await world.scrape()) || undefined,
+        async () => /^sealwatch_kms_unreachable_seconds\S+ (?!0$)/mu.test(await fixture.scrape()) || undefined,
         { everyMs: 1000, timeoutMs: 120_000 },
       );
       expect(await isHealthy()).toBe(false);
 
       const carried = await carryOut(
-        world,
+        fixture,
         { alert: "VaultKmsUnavailable" },
         {
           state: answeredBy("alice", "unreachable"),
@@ -221,7 +221,7 @@ describe("with every node unsealed", () => {
 
       expect(carried.ended.run).toMatchObject({ result: "resolved" });
       expect(await isHealthy()).toBe(true);
-      await endDrill(world, carried, {
+      await endDrill(fixture, carried, {
         name: "kms-unavailable-comes-back",
         fault: "the key service is stopped while all nodes are unsealed, and started again",
         cluster: AUTO_UNSEALED,

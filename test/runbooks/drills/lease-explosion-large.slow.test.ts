@@ -2,7 +2,7 @@ import { expect, it } from "@jest/globals";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { answeredBy, approvedBy, carryOut, doneBy } from "./carry-out.ts";
-import { startDrill } from "./drill-world.ts";
+import { startDrill } from "./drill-fixture.ts";
 import { textOf } from "./path-of.ts";
 
 const MOUNTS = 300;
@@ -16,16 +16,19 @@ const EXPORTER = {
 
 describeOnBoth(["vault", "openbao", "openssl"], "the lease search on a large cluster", (product) => {
   it("finds 12 000 users among 300 mounts with a few lists, and the quota holds them back", async () => {
-    await using world = await startDrill({ product, nodes: 1, tls: false }, { config: () => ({ exporter: EXPORTER }) });
-    const { address } = await world.cluster.activeNode();
+    await using fixture = await startDrill(
+      { product, nodes: 1, tls: false },
+      { config: () => ({ exporter: EXPORTER }) },
+    );
+    const { address } = await fixture.cluster.activeNode();
     const post = async (path: string, body: object = { policies: ["default"] }): Promise<number> => {
-      const headers = { "x-vault-token": world.cluster.rootToken };
+      const headers = { "x-vault-token": fixture.cluster.rootToken };
       const response = await fetch(`${address}/v1/${path}`, { method: "POST", headers, body: JSON.stringify(body) });
       await response.text();
       return response.status;
     };
     const logIn = async (user: number): Promise<number> => await post(`auth/token/create/u${user}`);
-    const start = await world.stopApp();
+    const start = await fixture.stopApp();
     for (let at = 0; at < MOUNTS; at++)
       expect(await post(`sys/mounts/m${at}`, { type: at % 2 === 0 ? "kv" : "ssh" })).toBe(204);
     for (let first = 0; first < USERS; first += AT_ONCE)
@@ -40,12 +43,12 @@ describeOnBoth(["vault", "openbao", "openssl"], "the lease search on a large clu
     const page = await waitFor(
       "a walk",
       async () =>
-        await world.scrape().then((text) => (/^sealwatch_lease_walk_complete.* 1/mu.test(text) ? text : undefined)),
+        await fixture.scrape().then((text) => (/^sealwatch_lease_walk_complete.* 1/mu.test(text) ? text : undefined)),
     );
     expect(page).toMatch(/mount="auth\/token\/"\} 1200\d$/mu);
     expect(page).toMatch(/^sealwatch_lease_walk_requests.* \d$/mu);
     const { ended } = await carryOut(
-      world,
+      fixture,
       { command: "runbook lease-explosion" },
       {
         which: answeredBy("alice", "this one"),

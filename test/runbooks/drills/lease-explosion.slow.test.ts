@@ -3,7 +3,7 @@ import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { answeredBy, approvedBy, carryOut, doneBy, type StepHandler } from "./carry-out.ts";
-import { startDrill } from "./drill-world.ts";
+import { startDrill } from "./drill-fixture.ts";
 import { answer } from "../../support/slack-hands.ts";
 import { BATCH, makeLeasesAt, mountLenders, startNoisyClient, WEB } from "./lease-storm.ts";
 import { pathOf, textOf } from "./path-of.ts";
@@ -19,8 +19,8 @@ describeOnBoth(["vault", "openbao", "openssl"], "lease-explosion on a real clust
   it(
     "with thousands of leases of one role and a client that makes more: the role is found, limited and revoked, and the other role keeps what it has",
     async () => {
-      await using world = await startDrill({ product, nodes: 3, multiplier: 5 });
-      const { cluster } = world;
+      await using fixture = await startDrill({ product, nodes: 3, multiplier: 5 });
+      const { cluster } = fixture;
       await mountLenders(cluster);
       await makeLeasesAt(cluster, WEB, USED_WELL);
       await makeLeasesAt(cluster, BATCH, STORM);
@@ -41,7 +41,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "lease-explosion on a real clust
         await doneBy("alice")(moment);
       };
 
-      const carried = await carryOut(world, COMMAND, {
+      const carried = await carryOut(fixture, COMMAND, {
         which: answeredBy("alice", "this one"),
         source: doneBy("alice"),
         limit: answeredBy("alice", "limit it"),
@@ -62,7 +62,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "lease-explosion on a real clust
       expect(await leasesAt(cluster, WEB)).toBe(USED_WELL);
       const quotas = await cluster.call(await cluster.activeNode(), "GET", "sys/quotas/rate-limit?list=true");
       expect(quotas.statusCode).toBe(404);
-      await endDrill(world, carried, {
+      await endDrill(fixture, carried, {
         name: "lease-explosion-one-role",
         fault: `${STORM} leases of one role, and a client that goes on making them; a standby is killed before the revocation`,
         cluster: "3 nodes, Shamir 2 of 3",
@@ -77,19 +77,19 @@ describeOnBoth(["vault", "openbao", "openssl"], "lease-explosion on a real clust
   it(
     "with a hand that slips: auth/ and a whole mount are refused, and logins are not revoked by their prefix",
     async () => {
-      await using world = await startDrill({ product, nodes: 1 });
-      const { cluster } = world;
+      await using fixture = await startDrill({ product, nodes: 1 });
+      const { cluster } = fixture;
       const active = await cluster.activeNode();
       for (let login = 0; login < USED_WELL; login++)
         await cluster.call(active, "POST", "auth/token/create", { ttl: "1h" });
       const before = await leasesAt(cluster, "auth/token/create");
-      const slips: StepHandler = async ({ world: there, loaded }) => {
+      const slips: StepHandler = async ({ fixture: there, loaded }) => {
         expect(await answer(there, loaded, "alice", "auth/")).not.toBe("answered");
-        await answeredBy("alice", "auth/token/")({ world: there, loaded });
+        await answeredBy("alice", "auth/token/")({ fixture: there, loaded });
       };
 
-      const refused = await carryOut(world, COMMAND, { which: answeredBy("alice", "another"), typed: slips });
-      const logins = await carryOut(world, COMMAND, {
+      const refused = await carryOut(fixture, COMMAND, { which: answeredBy("alice", "another"), typed: slips });
+      const logins = await carryOut(fixture, COMMAND, {
         which: answeredBy("alice", "this one"),
         source: doneBy("alice"),
         limit: answeredBy("alice", "it is stopped"),
@@ -104,7 +104,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "lease-explosion on a real clust
       expect(textOf(logins.ended, "logins")).toContain("`auth/token/create/` belongs to an auth method.");
       expect(pathOf(logins.ended)).not.toContain("revoke");
       expect(await leasesAt(cluster, "auth/token/create")).toBeGreaterThanOrEqual(before);
-      await endDrill(world, logins, {
+      await endDrill(fixture, logins, {
         name: "lease-explosion-logins",
         fault: `${USED_WELL} logins; a whole mount and everything below auth/ are asked for first, in vain`,
         cluster: "1 node, Shamir 2 of 3",

@@ -4,7 +4,7 @@ import { isReady } from "../../support/kubernetes/objects.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { answeredBy, approvedBy, carryOut, doneBy } from "./carry-out.ts";
 import { runKubectl } from "./kubectl.ts";
-import { startKubernetesDrill, type KubernetesDrillWorld } from "./on-kubernetes.ts";
+import { startKubernetesDrill, type KubernetesDrillFixture } from "./on-kubernetes.ts";
 import { commandsOf } from "./operator-shell.ts";
 import { textOf } from "./path-of.ts";
 import { readPeers } from "./raft-of.ts";
@@ -26,19 +26,19 @@ jest.setTimeout(400_000);
 
 describeOnBoth(NEEDS, "lost-peer on Kubernetes", (product) => {
   it("with a broken volume: removes the peer, deletes its claim, evicts its pod, and follows the new one to a vote", async () => {
-    await using world = await startKubernetesDrill({ product, nodes: 3 });
-    const lost = await breakVolume(world);
-    const before = await readClaimUids(world);
+    await using fixture = await startKubernetesDrill({ product, nodes: 3 });
+    const lost = await breakVolume(fixture);
+    const before = await readClaimUids(fixture);
 
     const carried = await carryOut(
-      world,
+      fixture,
       { alert: "VaultNodeUnreachable", labels: { vault_node: lost.name } },
       {
         ...UNTIL_WIPED,
         evict: approvedBy("bob"),
         joined: async (moment) => {
           expect(commandsOf(moment).join()).not.toContain("delete");
-          await unsealNewPod(world, lost);
+          await unsealNewPod(fixture, lost);
         },
       },
     );
@@ -46,9 +46,9 @@ describeOnBoth(NEEDS, "lost-peer on Kubernetes", (product) => {
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
     expect(textOf(carried.ended, "claims")).toContain(`data-${lost.name}: Bound, 10Gi`);
     expect(stepsOf(carried.ended)).toMatchObject({ host: "done", wipe: "done", evict: "done", caught_up: "done" });
-    expect(await readNewClaims(world, before)).toEqual([`data-${lost.name}`]);
-    expect(await readPeers(world.cluster)).toEqual(WHOLE);
-    await endDrill(world, carried, {
+    expect(await readNewClaims(fixture, before)).toEqual([`data-${lost.name}`]);
+    expect(await readPeers(fixture.cluster)).toEqual(WHOLE);
+    await endDrill(fixture, carried, {
       name: "lost-peer-pod-replaced",
       fault: "a standby's server is killed, and cannot start on its volume",
       cluster: CLUSTER,
@@ -60,25 +60,25 @@ describeOnBoth(NEEDS, "lost-peer on Kubernetes", (product) => {
 
 describeOnBoth([...NEEDS, "kubectl"], "lost-peer on Kubernetes", (product) => {
   it("with a lost host: evicts nothing, and its command frees the pod that stays Terminating", async () => {
-    await using world = await startKubernetesDrill({ product, nodes: 3 });
-    const { pods } = world;
-    const lost = await breakVolume(world);
-    const before = await readClaimUids(world);
+    await using fixture = await startKubernetesDrill({ product, nodes: 3 });
+    const { pods } = fixture;
+    const lost = await breakVolume(fixture);
+    const before = await readClaimUids(fixture);
     await pods.setHostConditions(lost.name, { Ready: "Unknown" });
-    await runKubectl(world, `kubectl delete pod ${lost.name} -n vault --wait=false`);
+    await runKubectl(fixture, `kubectl delete pod ${lost.name} -n vault --wait=false`);
 
     const carried = await carryOut(
-      world,
+      fixture,
       { alert: "VaultNodeUnreachable", labels: { vault_node: lost.name } },
       {
         ...UNTIL_WIPED,
         joined: async (moment) => {
           const [force = ""] = commandsOf(moment);
           expect(force).toBe(`kubectl delete pod ${lost.name} -n vault --grace-period=0 --force`);
-          await runKubectl(world, force);
+          await runKubectl(fixture, force);
           // Each pod has one host here, so this stands for the scheduler choosing another.
           await pods.setHostConditions(lost.name, {});
-          await unsealNewPod(world, lost);
+          await unsealNewPod(fixture, lost);
         },
       },
     );
@@ -87,9 +87,9 @@ describeOnBoth([...NEEDS, "kubectl"], "lost-peer on Kubernetes", (product) => {
     expect(textOf(carried.ended, "pod")).toContain("is Terminating");
     expect(textOf(carried.ended, "host")).toContain("silent");
     expect(stepsOf(carried.ended)).toMatchObject({ wipe: "done", evict: "skipped", caught_up: "done" });
-    expect(await readNewClaims(world, before)).toEqual([`data-${lost.name}`]);
-    expect(await readPeers(world.cluster)).toEqual(WHOLE);
-    await endDrill(world, carried, {
+    expect(await readNewClaims(fixture, before)).toEqual([`data-${lost.name}`]);
+    expect(await readPeers(fixture.cluster)).toEqual(WHOLE);
+    await endDrill(fixture, carried, {
       name: "lost-peer-host-lost",
       fault: "a standby's host falls silent, and its pod stays Terminating",
       cluster: CLUSTER,
@@ -99,22 +99,22 @@ describeOnBoth([...NEEDS, "kubectl"], "lost-peer on Kubernetes", (product) => {
   });
 });
 
-async function breakVolume({ cluster, pods }: KubernetesDrillWorld): Promise<OpenBaoNode> {
+async function breakVolume({ cluster, pods }: KubernetesDrillFixture): Promise<OpenBaoNode> {
   const [standby] = await standbysOf(cluster);
   await pods.hold(standby.name, "until a new claim");
   await pods.waitForPod(standby.name, (pod) => !isReady(pod));
   return standby;
 }
 
-async function unsealNewPod({ cluster, pods }: KubernetesDrillWorld, node: OpenBaoNode): Promise<void> {
+async function unsealNewPod({ cluster, pods }: KubernetesDrillFixture, node: OpenBaoNode): Promise<void> {
   await pods.waitForPod(node.name, ({ metadata }) => metadata.labels?.[`${cluster.product}-sealed`] === "true");
   await node.unseal();
 }
 
-async function readClaimUids({ pods }: KubernetesDrillWorld): Promise<readonly string[]> {
+async function readClaimUids({ pods }: KubernetesDrillFixture): Promise<readonly string[]> {
   return (await pods.read()).claims.map(({ metadata }) => metadata.uid);
 }
 
-async function readNewClaims({ pods }: KubernetesDrillWorld, uids: readonly string[]): Promise<readonly string[]> {
+async function readNewClaims({ pods }: KubernetesDrillFixture, uids: readonly string[]): Promise<readonly string[]> {
   return (await pods.read()).claims.flatMap(({ metadata: { name, uid } }) => (uids.includes(uid) ? [] : [name]));
 }

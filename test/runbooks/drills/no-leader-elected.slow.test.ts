@@ -1,7 +1,7 @@
 import { expect, it, jest } from "@jest/globals";
 import { describeOnBoth } from "../../support/real.ts";
 import { carryOut } from "./carry-out.ts";
-import { startDrill } from "./drill-world.ts";
+import { startDrill } from "./drill-fixture.ts";
 import { FIRST_LOOK, pathOf } from "./path-of.ts";
 import { endDrill } from "./record.ts";
 
@@ -12,13 +12,13 @@ describeOnBoth(["vault", "openbao", "openssl"], "no-leader on a real cluster", (
   jest.setTimeout(300_000);
 
   it("with the leader killed and another elected before anybody checks: sees that it stays, reports the numbers, and asks nothing", async () => {
-    await using world = await startDrill({ product, nodes: 3 });
-    const { cluster } = world;
+    await using fixture = await startDrill({ product, nodes: 3 });
+    const { cluster } = fixture;
     const old = await cluster.activeNode();
     await old.kill();
     const next = await cluster.activeNode();
 
-    const carried = await carryOut(world, ALERT, {});
+    const carried = await carryOut(fixture, ALERT, {});
 
     const { run } = carried.ended;
     expect(run).toMatchObject({ status: "finished", result: "resolved" });
@@ -27,7 +27,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "no-leader on a real cluster", (
     expect(said).toContain(`\`${next.name}\` has been active for`);
     expect(said).toContain(`Bring back ${old.name} (unreachable)`);
     expect((await cluster.activeNode()).name).toBe(next.name);
-    await endDrill(world, carried, {
+    await endDrill(fixture, carried, {
       name: "no-leader-healed-by-itself",
       fault: "the leader killed, another elected by itself",
       cluster: "3 nodes, Shamir 2 of 3",

@@ -1,7 +1,7 @@
 import { expect, it, jest } from "@jest/globals";
 import { describeOnBoth } from "../../support/real.ts";
 import { answeredBy, carryOut, mended } from "./carry-out.ts";
-import { startDrill } from "./drill-world.ts";
+import { startDrill } from "./drill-fixture.ts";
 import { startFlapping } from "./flapping.ts";
 import { pathOf } from "./path-of.ts";
 import { readPeers } from "./raft-of.ts";
@@ -13,15 +13,15 @@ describeOnBoth(["vault", "openbao", "openssl"], "no-leader on a real cluster who
   jest.setTimeout(300_000);
 
   it("with a lead that comes and goes: says how often, and waits until one leader stays", async () => {
-    await using world = await startDrill({ product, nodes: 3 });
-    const { cluster } = world;
+    await using fixture = await startDrill({ product, nodes: 3 });
+    const { cluster } = fixture;
     await using flapping = startFlapping(cluster);
     await flapping.turned(2);
 
     const stopped = mended(async () => await flapping.stop());
 
     const carried = await carryOut(
-      world,
+      fixture,
       { alert: "VaultNoActiveNode" },
       { hand_over: answeredBy("alice", "no"), cause: stopped, repair: stopped },
     );
@@ -34,7 +34,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "no-leader on a real cluster who
     );
     expect(pathOf(carried.ended)).not.toContain("fine");
     expect((await readPeers(cluster)).filter(({ voter, healthy }) => voter && healthy)).toHaveLength(3);
-    await endDrill(world, carried, {
+    await endDrill(fixture, carried, {
       name: "no-leader-flapping",
       fault: "whoever leads is stopped (SIGSTOP) until another leads, again and again",
       cluster: "3 nodes, Shamir 2 of 3",

@@ -4,7 +4,7 @@ import { expect, it, jest } from "@jest/globals";
 import { describeOnBoth } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
 import { answeredBy, carryOut, doneBy, mended } from "./carry-out.ts";
-import { startDrill } from "./drill-world.ts";
+import { startDrill } from "./drill-fixture.ts";
 import { commandsOf, openShell } from "./operator-shell.ts";
 import { FIRST_LOOK, pathOf } from "./path-of.ts";
 import { othersThan, readPeers, waitForNoLeader } from "./raft-of.ts";
@@ -17,17 +17,17 @@ describeOnBoth(["vault", "openbao", "openssl"], "no-leader on a real cluster who
   jest.setTimeout(300_000);
 
   it("with two of three killed: guides people to bring them back, and sees the leader", async () => {
-    await using world = await startDrill({ product, nodes: 3 });
-    const { cluster } = world;
+    await using fixture = await startDrill({ product, nodes: 3 });
+    const { cluster } = fixture;
     const survivor = await cluster.activeNode();
     const lost = othersThan(cluster, survivor);
     for (const node of lost) await node.kill();
     await waitForNoLeader(cluster, [survivor]);
 
-    const carried = await carryOut(world, ALERT, {
+    const carried = await carryOut(fixture, ALERT, {
       way: answeredBy("alice", "yes"),
       bring_back: async (moment) => {
-        const shell = await openShell(world);
+        const shell = await openShell(fixture);
         for (const node of lost) await node.start();
         for (const unseal of commandsOf(moment).slice(1))
           for (const share of cluster.unsealKeys.slice(0, 2)) expect((await shell(unseal, share)).code).toBe(0);
@@ -49,7 +49,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "no-leader on a real cluster who
       "done",
     ]);
     expect((await readPeers(cluster)).filter(({ voter, healthy }) => voter && healthy)).toHaveLength(3);
-    await endDrill(world, carried, {
+    await endDrill(fixture, carried, {
       name: "no-leader-two-of-three-killed",
       fault: "two of three processes killed, their data whole",
       cluster: "3 nodes, Shamir 2 of 3",
@@ -59,13 +59,13 @@ describeOnBoth(["vault", "openbao", "openssl"], "no-leader on a real cluster who
   });
 
   it("with the data of two of three lost: the survivor goes on alone by peers.json as instructed, with its data, and others join anew", async () => {
-    await using world = await startDrill({ product, nodes: 3 });
-    const { cluster } = world;
+    await using fixture = await startDrill({ product, nodes: 3 });
+    const { cluster } = fixture;
     const survivor = await cluster.activeNode();
     await cluster.call(survivor, "POST", "sys/mounts/secret", { type: "kv" });
     await cluster.call(survivor, "POST", SECRET.path, SECRET.body);
     // Without a leader HashiCorp's nodes do not report raft's members.
-    await world.scrape();
+    await fixture.scrape();
     const lost = othersThan(cluster, survivor);
     for (const node of lost) {
       await node.kill();
@@ -73,7 +73,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "no-leader on a real cluster who
     }
     await waitForNoLeader(cluster, [survivor]);
 
-    const carried = await carryOut(world, ALERT, {
+    const carried = await carryOut(fixture, ALERT, {
       way: answeredBy("alice", "no"),
       copies: doneBy("alice"),
       stop: mended(async () => await survivor.kill()),
@@ -115,7 +115,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "no-leader on a real cluster who
       await node.unseal();
       await waitUntilSettled(cluster, index + 2);
     }
-    await endDrill(world, carried, {
+    await endDrill(fixture, carried, {
       name: "no-leader-data-of-two-lost",
       fault: "two of three killed and their data directories deleted",
       cluster: "3 nodes, Shamir 2 of 3",

@@ -5,7 +5,7 @@ import { briefingOf } from "../../../src/runs/engine/briefing.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
 import { answeredBy, carryOut, doneBy, mended, skippedBy } from "./carry-out.ts";
-import { startDrill } from "./drill-world.ts";
+import { startDrill } from "./drill-fixture.ts";
 import { commandsOf, openShell } from "./operator-shell.ts";
 import { othersThan, readPeers, waitForNoLeader } from "./raft-of.ts";
 
@@ -15,24 +15,24 @@ function codeBlockOf(text = ""): string {
 
 describeOnBoth(["vault", "openbao", "openssl"], "the way back from peers.json on a real cluster", (product) => {
   it("restores the three voters and their data with the printed commands", async () => {
-    await using world = await startDrill({ product, nodes: 3 });
-    const { cluster } = world;
+    await using fixture = await startDrill({ product, nodes: 3 });
+    const { cluster } = fixture;
     const survivor = await cluster.activeNode();
     const data = join(survivor.directory, "data");
-    const shell = await openShell(world);
+    const shell = await openShell(fixture);
     const runPrinted = async (command: string): Promise<void> => {
-      const filled = command.replaceAll("RAFT_PATH", data).replaceAll("/OTHER_DISK", world.directory);
+      const filled = command.replaceAll("RAFT_PATH", data).replaceAll("/OTHER_DISK", fixture.directory);
       expect(await shell(filled.replaceAll("NODE_NAME", survivor.name))).toMatchObject({ code: 0 });
     };
     await cluster.call(survivor, "POST", "sys/mounts/secret", { type: "kv" });
     await cluster.call(survivor, "POST", "secret/before", { word: "kept" });
-    await world.scrape();
+    await fixture.scrape();
     const lost = othersThan(cluster, survivor);
     for (const node of lost) await node.kill();
     await waitForNoLeader(cluster, [survivor]);
 
     const { ended } = await carryOut(
-      world,
+      fixture,
       { alert: "VaultNoActiveNode" },
       {
         way: answeredBy("alice", "yes"),

@@ -2,7 +2,7 @@ import { expect, it, jest } from "@jest/globals";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { answeredBy, approvedBy, playOut } from "./carry-out.ts";
-import { startDrill } from "./drill-world.ts";
+import { startDrill } from "./drill-fixture.ts";
 import { begin } from "../../support/slack-hands.ts";
 import { FIRST_LOOK, pathOf } from "./path-of.ts";
 import { readActiveTime } from "./raft-of.ts";
@@ -19,14 +19,14 @@ describeOnBoth(
     jest.setTimeout(300_000);
 
     it("with the leader's own machine unhealthy: hands over through the gate, and reports that the old leader comes back after 10 s", async () => {
-      await using world = await startDrill({ product, nodes: 3, links: true });
-      const { cluster } = world;
+      await using fixture = await startDrill({ product, nodes: 3, links: true });
+      const { cluster } = fixture;
       const sick = await cluster.activeNode();
       sick.link?.delay(40);
       const ledSince = await readActiveTime(cluster, sick);
 
-      const runId = await begin(world, { command: "runbook no-leader prod leader_sick=yes" });
-      const played = playOut(world, runId, { hand_over: answeredBy("alice", "yes"), step_down: approvedBy("bob") });
+      const runId = await begin(fixture, { command: "runbook no-leader prod leader_sick=yes" });
+      const played = playOut(fixture, runId, { hand_over: answeredBy("alice", "yes"), step_down: approvedBy("bob") });
       await waitFor("another leader", async () => ((await cluster.activeNode()) === sick ? undefined : true), {
         timeoutMs: 120_000,
       });
@@ -54,7 +54,7 @@ describeOnBoth(
       });
       expect(pathOf(carried.ended)).toEqual([...BEFORE, "hand_over", "step_down", "settled", ...AFTER]);
       expect(Date.parse(await readActiveTime(cluster, sick))).toBeGreaterThan(Date.parse(ledSince) + 10_000);
-      await endDrill(world, carried, {
+      await endDrill(fixture, carried, {
         name: "no-leader-sick-leader-steps-down",
         fault: "the leader's raft traffic 40 ms late; after its step-down two more, until it led again",
         cluster: "3 nodes, Shamir 2 of 3",

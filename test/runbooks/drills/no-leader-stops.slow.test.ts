@@ -2,7 +2,7 @@ import { expect, it, jest } from "@jest/globals";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { carryOut } from "./carry-out.ts";
-import { startDrill } from "./drill-world.ts";
+import { startDrill } from "./drill-fixture.ts";
 import { FIRST_LOOK, pathOf } from "./path-of.ts";
 import { endDrill } from "./record.ts";
 
@@ -13,11 +13,11 @@ describeOnBoth(
     jest.setTimeout(300_000);
 
     it("with all nodes sealed it names the runbook for that, and with all of them empty it has nobody initialise anything", async () => {
-      await using world = await startDrill({ product, nodes: 3 });
-      const { cluster } = world;
+      await using fixture = await startDrill({ product, nodes: 3 });
+      const { cluster } = fixture;
       for (const node of cluster.nodes) await node.seal();
 
-      const sealed = await carryOut(world, { alert: "VaultNoActiveNode" }, {});
+      const sealed = await carryOut(fixture, { alert: "VaultNoActiveNode" }, {});
 
       const first = sealed.ended.run;
       expect(first).toMatchObject({ status: "finished", result: "stopped" });
@@ -25,7 +25,7 @@ describeOnBoth(
       expect(first.status === "finished" && first.text).toContain(
         "2 more unsealed nodes. Start the runbook sealed-node",
       );
-      await endDrill(world, sealed, {
+      await endDrill(fixture, sealed, {
         name: "no-leader-all-sealed",
         fault: "all nodes sealed",
         cluster: "3 nodes, Shamir 2 of 3",
@@ -37,7 +37,7 @@ describeOnBoth(
       for (const node of cluster.nodes) await node.removeData();
       await Promise.all(cluster.nodes.map(async (node) => await node.start()));
 
-      const empty = await carryOut(world, { command: "runbook no-leader prod" }, {});
+      const empty = await carryOut(fixture, { command: "runbook no-leader prod" }, {});
 
       const second = empty.ended.run;
       expect(second).toMatchObject({ status: "finished", result: "stopped" });
@@ -47,7 +47,7 @@ describeOnBoth(
         const said = await Promise.all(cluster.nodes.map(async (node) => await cluster.call(node, "GET", "sys/init")));
         return said.every(({ body }) => (body as { initialized?: boolean }).initialized === false) ? true : undefined;
       });
-      await endDrill(world, empty, {
+      await endDrill(fixture, empty, {
         name: "no-leader-all-empty",
         fault: "all data directories deleted, and all nodes started again",
         cluster: "3 nodes, Shamir 2 of 3",

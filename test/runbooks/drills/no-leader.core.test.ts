@@ -1,7 +1,7 @@
 import { expect, it, jest } from "@jest/globals";
 import { describeOnBoth } from "../../support/real.ts";
 import { carryOut, mended } from "./carry-out.ts";
-import { startDrill } from "./drill-world.ts";
+import { startDrill } from "./drill-fixture.ts";
 import { textOf } from "./path-of.ts";
 import { othersThan, readPeers, waitForNoLeader } from "./raft-of.ts";
 import { endDrill } from "./record.ts";
@@ -12,12 +12,12 @@ describeOnBoth(["vault", "openbao", "openssl"], "no-leader on a real cluster", (
   jest.setTimeout(300_000);
 
   it("with the network between all nodes cut: finds the clocks together and the ports open from here, and sees a leader when it is mended", async () => {
-    await using world = await startDrill({ product, nodes: 3, links: true });
-    const { cluster } = world;
+    await using fixture = await startDrill({ product, nodes: 3, links: true });
+    const { cluster } = fixture;
     for (const node of cluster.nodes) node.link?.cut();
     await waitForNoLeader(cluster, cluster.nodes);
 
-    const carried = await carryOut(world, ALERT, {
+    const carried = await carryOut(fixture, ALERT, {
       repair: mended(async () => {
         for (const node of cluster.nodes) node.link?.mend();
       }),
@@ -35,7 +35,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "no-leader on a real cluster", (
     expect(numbersText).toContain("These nodes name another leader, or none:");
     expect(othersThan(cluster, await cluster.activeNode())).toHaveLength(2);
     expect((await readPeers(cluster)).filter(({ voter, healthy }) => voter && healthy)).toHaveLength(3);
-    await endDrill(world, carried, {
+    await endDrill(fixture, carried, {
       name: "no-leader-network-cut",
       fault: "raft's network between all nodes cut, their APIs reachable",
       cluster: "3 nodes, Shamir 2 of 3",

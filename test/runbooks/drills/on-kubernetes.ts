@@ -6,7 +6,7 @@ import { createPodNetwork } from "../../support/kubernetes/pod-network.ts";
 import { startPods, type Pods, type PodsOptions } from "../../support/kubernetes/pods.ts";
 import { createServiceAccount, type ServiceAccount } from "../../support/kubernetes/service-account.ts";
 import type { TestClusterOptions } from "../../support/openbao.ts";
-import { startDrill, type DrillOptions, type DrillWorld } from "./drill-world.ts";
+import { startDrill, type DrillOptions, type DrillFixture } from "./drill-fixture.ts";
 
 export type KubernetesDrillOptions = Pick<DrillOptions, "runbooks" | "config" | "entry"> & {
   /** The namespace is `vault`, and the StatefulSet is named like the nodes. */
@@ -17,7 +17,7 @@ export type KubernetesDrillOptions = Pick<DrillOptions, "runbooks" | "config" | 
   readonly discovery?: boolean;
 };
 
-export type KubernetesDrillWorld = DrillWorld & {
+export type KubernetesDrillFixture = DrillFixture & {
   readonly api: KubernetesApi;
   readonly pods: Pods;
   /** sealwatch's own, which has `grants` at the start. */
@@ -31,7 +31,7 @@ const NAMESPACE = "vault";
 export async function startKubernetesDrill(
   clusterOptions: TestClusterOptions,
   options: KubernetesDrillOptions = {},
-): Promise<KubernetesDrillWorld> {
+): Promise<KubernetesDrillFixture> {
   await using stack = new AsyncDisposableStack();
   const location = { namespace: NAMESPACE, statefulSet: clusterOptions.namePrefix ?? "vault" };
   const api = stack.use(await startKubernetesApi());
@@ -39,8 +39,8 @@ export async function startKubernetesDrill(
   const { kubeconfigFile } = account;
   const podNetwork = await createPodNetwork(location.namespace, location.statefulSet);
   const reach = { podNetwork, kubeconfigFile, serverName: `{pod}.${location.statefulSet}-internal` };
-  const prepared = Promise.withResolvers<Pick<KubernetesDrillWorld, "pods" | "grants">>();
-  const world = await startDrill(
+  const prepared = Promise.withResolvers<Pick<KubernetesDrillFixture, "pods" | "grants">>();
+  const fixture = await startDrill(
     { ...clusterOptions, podNetwork },
     {
       ...options,
@@ -67,10 +67,10 @@ export async function startKubernetesDrill(
       },
     },
   );
-  stack.use(world);
+  stack.use(fixture);
   const owned = stack.move();
   return {
-    ...world,
+    ...fixture,
     ...(await prepared.promise),
     api,
     account,

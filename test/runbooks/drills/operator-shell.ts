@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { requireBinary } from "../../support/binaries.ts";
 import type { Moment } from "./carry-out.ts";
-import type { DrillWorld } from "./drill-world.ts";
+import type { DrillFixture } from "./drill-fixture.ts";
 
 /** What a command printed MAY HOLD KEYS, so a test compares only parts of it. */
 type CommandResult = { readonly code: number; readonly printed: string };
@@ -16,7 +16,7 @@ export type OperatorShell = (line: string, secret?: string) => Promise<CommandRe
 const MAIN = fileURLToPath(new URL("../../../src/main.ts", import.meta.url));
 
 /** A shell that has the cluster's program and `sealwatch`. `script` gives it the terminal that hidden prompts need. */
-export async function openShell({ cluster, directory, configFile }: DrillWorld): Promise<OperatorShell> {
+export async function openShell({ cluster, directory, configFile }: DrillFixture): Promise<OperatorShell> {
   const home = join(directory, "operator");
   await mkdir(home);
   await symlink(requireBinary(cluster.product), join(home, cluster.product === "vault" ? "vault" : "bao"));

@@ -9,7 +9,7 @@ import { call } from "../../cli/captured-io.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { AUTO_UNSEALED, startAutoUnsealed, startKms } from "./auto-unsealed.ts";
 import { answeredBy, approvedBy, carryOut, doneBy, type Moment, type Script } from "./carry-out.ts";
-import { startDrill, type DrillWorld } from "./drill-world.ts";
+import { startDrill, type DrillFixture } from "./drill-fixture.ts";
 import { commandsOf, openShell, type OperatorShell } from "./operator-shell.ts";
 import { endDrill } from "./record.ts";
 import { saidIn } from "./upgrade-hands.ts";
@@ -33,7 +33,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "rebuild-from-snapshot on a real
 });
 
 async function rebuildWithShares(product: ServerProduct): Promise<void> {
-  await using world = await startDrill(
+  await using fixture = await startDrill(
     { product, nodes: 3, seal: { type: "shamir", shares: 3, threshold: 2 } },
     // The first look must not speak of a listing from before the snapshots were taken.
     {
@@ -42,10 +42,10 @@ async function rebuildWithShares(product: ServerProduct): Promise<void> {
       }),
     },
   );
-  const { cluster } = world;
-  const shell = await openShell(world);
+  const { cluster } = fixture;
+  const shell = await openShell(fixture);
   const save = async (name: string): Promise<string> => {
-    const file = join(world.directory, "backups", name);
+    const file = join(fixture.directory, "backups", name);
     const { address } = await cluster.activeNode();
     await succeeds(shell, `${programOf(cluster)} login -no-print -address=${address}`, cluster.rootToken);
     await succeeds(shell, `${programOf(cluster)} operator raft snapshot save -address=${address} ${file}`);
@@ -54,14 +54,14 @@ async function rebuildWithShares(product: ServerProduct): Promise<void> {
   const past = await live(cluster, async () => await save("monday.snap"));
   const newest = await save("tuesday.snap");
   await writeFile(newest, damaged(await readFile(newest)));
-  await world.scrape();
+  await fixture.scrape();
 
   await destroy(cluster.nodes.slice(0, 2));
   await waitFor("no leader", async () => ((await healthOf(cluster, "vault-2")).standby ? true : undefined));
-  const refused = await carryOut(world, { command }, {});
+  const refused = await carryOut(fixture, { command }, {});
   expect(refused.ended.run).toMatchObject({ status: "finished", result: "stopped" });
-  expect(await saidIn(world, refused)).toMatch(/The data on vault-2 is probably newer.*Start the runbook no-leader/u);
-  await endDrill(world, refused, {
+  expect(await saidIn(fixture, refused)).toMatch(/The data on vault-2 is probably newer.*Start the runbook no-leader/u);
+  await endDrill(fixture, refused, {
     name: "rebuild-from-snapshot-a-node-lives",
     fault: "two nodes killed and their data deleted; the third still runs",
     cluster: SHAMIR,
@@ -70,17 +70,17 @@ async function rebuildWithShares(product: ServerProduct): Promise<void> {
   });
 
   await destroy(cluster.nodes.slice(2));
-  const hands = createHands(world, shell);
-  const carried = await carryOut(world, { command }, { ...hands.script, ...wrongSharesFirst(world, shell, hands) });
+  const hands = createHands(fixture, shell);
+  const carried = await carryOut(fixture, { command }, { ...hands.script, ...wrongSharesFirst(fixture, shell, hands) });
 
   expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
-  const said = await saidIn(world, carried);
+  const said = await saidIn(fixture, carried);
   expect(said).toMatch(/`monday.snap` in \S+ is intact.*Skipped:\* local: tuesday.snap is damaged/u);
   expect(said).toContain("*2 of the 3 key shares*");
   expect(said).toMatch(/last seen up at \S+, so at least \d+ raft entries are gone/u);
   expect(said).toContain("The snapshot brought back 3 leases.");
   await expectRebuilt(cluster, past);
-  await endDrill({ ...world, secrets: () => [...world.secrets(), ...hands.throwAway()] }, carried, {
+  await endDrill({ ...fixture, secrets: () => [...fixture.secrets(), ...hands.throwAway()] }, carried, {
     name: "rebuild-from-snapshot-with-key-shares",
     fault:
       "all nodes killed and their data deleted; one bit of the newest snapshot flipped; the throw-away share tried",
@@ -92,24 +92,24 @@ async function rebuildWithShares(product: ServerProduct): Promise<void> {
 
 async function rebuildWithKey(product: ServerProduct): Promise<void> {
   await using kms = await startKms(product);
-  await using world = await startAutoUnsealed(kms);
-  const { cluster } = world;
-  const past = await live(cluster, async () => await saveByLostSealwatch(world));
+  await using fixture = await startAutoUnsealed(kms);
+  const { cluster } = fixture;
+  const past = await live(cluster, async () => await saveByLostSealwatch(fixture));
   await destroy(cluster.nodes);
   // As in Kubernetes, where a pod starts again on a new volume.
   await cluster.node("vault-2").start();
-  const hands = createHands(world, await openShell(world));
+  const hands = createHands(fixture, await openShell(fixture));
 
-  const carried = await carryOut(world, { command }, { ...hands.script, pin: pinId });
+  const carried = await carryOut(fixture, { command }, { ...hands.script, pin: pinId });
 
   expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
-  const said = await saidIn(world, carried);
+  const said = await saidIn(fixture, carried);
   expect(said).toContain("*The key of the `transit` seal*");
   expect(said).toContain(`The \`${product}\` binary, ideally ${past.version}`);
   expect(said).toContain("How much was written since then is unknown");
   expect(said).toContain(`It has the old cluster ID, ${past.clusterId}.`);
   await expectRebuilt(cluster, past);
-  await endDrill({ ...world, secrets: () => [...world.secrets(), ...hands.throwAway()] }, carried, {
+  await endDrill({ ...fixture, secrets: () => [...fixture.secrets(), ...hands.throwAway()] }, carried, {
     name: "rebuild-from-snapshot-with-a-transit-key",
     fault: "all nodes killed and their data deleted, one started again empty; sealwatch has never seen the cluster",
     cluster: AUTO_UNSEALED,
@@ -121,8 +121,8 @@ async function rebuildWithKey(product: ServerProduct): Promise<void> {
 type Hands = { readonly script: Script; readonly throwAway: () => readonly string[] };
 
 /** People who do what the runbook says, with the commands that it prints. */
-function createHands(world: DrillWorld, shell: OperatorShell): Hands {
-  const { cluster } = world;
+function createHands(fixture: DrillFixture, shell: OperatorShell): Hands {
+  const { cluster } = fixture;
   const first = cluster.node("vault-0");
   let [root, share] = ["", ""];
   const script: Script = {
@@ -145,7 +145,7 @@ function createHands(world: DrillWorld, shell: OperatorShell): Hands {
       if (unseal !== undefined) await succeeds(shell, unseal, share);
     },
     restore: async (moment) => {
-      await expectNoTokenAt(world, first, root);
+      await expectNoTokenAt(fixture, first, root);
       await succeeds(shell, commandsOf(moment).join(" && "), root);
     },
     halt: async (moment) => await systemctl(commandsOf(moment)[0], cluster, first),
@@ -171,7 +171,7 @@ function createHands(world: DrillWorld, shell: OperatorShell): Hands {
 }
 
 /** Every wrong turn that the runbook warns of, each followed by the right way. */
-function wrongSharesFirst({ cluster }: DrillWorld, shell: OperatorShell, hands: Hands): Script {
+function wrongSharesFirst({ cluster }: DrillFixture, shell: OperatorShell, hands: Hands): Script {
   const first = cluster.node("vault-0");
   const [one = "", two = ""] = cluster.unsealKeys;
   const tryBoth = async (unseal: string): Promise<readonly boolean[]> => {
@@ -193,7 +193,7 @@ function wrongSharesFirst({ cluster }: DrillWorld, shell: OperatorShell, hands: 
 }
 
 async function pinId(moment: Moment): Promise<void> {
-  const { configFile, app } = moment.world;
+  const { configFile, app } = moment.fixture;
   const config = parse(await readFile(configFile, "utf8"));
   config.clusters[0].clusterId = /`clusterId: (\S+)`/u.exec(textOf(moment))?.[1];
   await writeFile(configFile, stringify(config));
@@ -201,14 +201,14 @@ async function pinId(moment: Moment): Promise<void> {
 }
 
 /** The throw-away cluster's own audit log has every request with a token that it does not know. */
-async function expectNoTokenAt(world: DrillWorld, node: OpenBaoNode, root: string): Promise<void> {
-  const { cluster } = world;
+async function expectNoTokenAt(fixture: DrillFixture, node: OpenBaoNode, root: string): Promise<void> {
+  const { cluster } = fixture;
   const device = { type: "file", options: { file_path: "audit-file-a.log" } };
   if (cluster.product === "vault") await cluster.call(node, "PUT", "sys/audit/file-a", device, root);
   const log = join(node.directory, "audit-file-a.log");
   const { size } = await stat(log);
-  await world.scrape();
-  await world.terminal("status");
+  await fixture.scrape();
+  await fixture.terminal("status");
   await cluster.call(node, "GET", "sys/mounts", undefined, "a token that shows in the log");
   const paths = (await readFile(log))
     .subarray(size)
@@ -231,7 +231,7 @@ async function succeeds(shell: OperatorShell, line: string, secret?: string): Pr
 }
 
 /** A sealwatch with a store of its own, which is lost with the cluster. */
-async function saveByLostSealwatch({ configFile, directory, env }: DrillWorld): Promise<void> {
+async function saveByLostSealwatch({ configFile, directory, env }: DrillFixture): Promise<void> {
   const lost = join(directory, "lost.yaml");
   const config = parse(await readFile(configFile, "utf8"));
   await writeFile(lost, stringify({ ...config, store: { path: join(directory, "lost.db") } }));

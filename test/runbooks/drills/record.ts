@@ -4,7 +4,7 @@ import { expect } from "@jest/globals";
 import { readExport } from "../../../src/app/read-export.ts";
 import { CACHE } from "../../support/binaries.ts";
 import type { CarriedOut } from "./carry-out.ts";
-import type { DrillWorld } from "./drill-world.ts";
+import type { DrillFixture } from "./drill-fixture.ts";
 
 const TIMELINES = join(CACHE, "timelines");
 
@@ -23,20 +23,20 @@ export type DrillStory = {
  * Ends a drill: nothing that Slack refuses was sent, no secret is anywhere, the chain is whole. Leaves
  * the story and the timeline in `.cache/timelines`, for whoever wants to read what the run said.
  */
-export async function endDrill(world: DrillWorld, { ended }: CarriedOut, story: DrillStory): Promise<void> {
+export async function endDrill(fixture: DrillFixture, { ended }: CarriedOut, story: DrillStory): Promise<void> {
   const { run } = ended;
-  const { app, slack } = world;
+  const { app, slack } = fixture;
   await app.slack?.idle();
   expect(slack.calls().filter(({ ok, error }) => !ok && error !== "ratelimited")).toEqual([]);
   expect(await app.core.store.runs.verify(run.id)).toBeUndefined();
   const stored = await app.core.store.runs.read(run.id);
-  const outputs = { slack: JSON.stringify(slack.payloads()), log: world.log(), store: JSON.stringify(stored) };
+  const outputs = { slack: JSON.stringify(slack.payloads()), log: fixture.log(), store: JSON.stringify(stored) };
   for (const [output, text] of Object.entries(outputs))
-    for (const [index, secret] of world.secrets().entries())
+    for (const [index, secret] of fixture.secrets().entries())
       expect({ place: output, index, leaks: text.includes(secret) }).toEqual({ place: output, index, leaks: false });
   const { name, ...facts } = story;
   const head = Object.entries(facts).map(([fact, text]) => `- ${fact}: ${text}\n`);
   const timeline = await readExport(app.core, run.id, "markdown");
   await mkdir(TIMELINES, { recursive: true });
-  await writeFile(join(TIMELINES, `${name}-on-${world.cluster.product}.md`), `${head.join("")}\n${timeline}`);
+  await writeFile(join(TIMELINES, `${name}-on-${fixture.cluster.product}.md`), `${head.join("")}\n${timeline}`);
 }

@@ -12,7 +12,7 @@ import {
   type Script,
   skippedBy,
 } from "./carry-out.ts";
-import { startDrill, type DrillWorld } from "./drill-world.ts";
+import { startDrill, type DrillFixture } from "./drill-fixture.ts";
 import { prepareLogin, startIntruder } from "./intruder.ts";
 import { endDrill } from "./record.ts";
 import { listTokensOf, LISTS } from "./revocation-list.ts";
@@ -22,7 +22,7 @@ import { closedByHand, sealedByTwo } from "./sealed-by-two.ts";
 const PATIENCE_MS = 240_000;
 
 /** What people do when the run asks for a node: somebody restarts it, or the holders enter their shares there. */
-const unsealRequestedNode: StepHandler = async ({ world: { cluster }, loaded: { run } }: Moment) => {
+const unsealRequestedNode: StepHandler = async ({ fixture: { cluster }, loaded: { run } }: Moment) => {
   const instruction = run.status === "open" && run.phase.name === "manual" ? run.phase.text : "";
   const node = cluster.nodes.find(({ name }) => instruction.includes(`\`${name}\``));
   if (node === undefined) throw new Error(`no node is named: ${instruction}`);
@@ -49,20 +49,20 @@ describeOnBoth(["vault", "openbao", "openssl"], "reopen-after-seal on real clust
   it(
     "with Shamir: a majority is unsealed, stolen tokens and logins are revoked, the key is rotated, and then the last node is opened",
     async () => {
-      await using world = await startDrill({ product, nodes: 3 }, LISTS);
-      const { cluster } = world;
+      await using fixture = await startDrill({ product, nodes: 3 }, LISTS);
+      const { cluster } = fixture;
       const logIn = await prepareLogin(cluster);
       await using thief = await startIntruder(cluster);
       await using contractor = await startIntruder(cluster, (await logIn()).token);
       await using bystander = await startIntruder(cluster);
       await thief.getsFrom();
-      await listTokensOf(world, thief);
+      await listTokensOf(fixture, thief);
       const before = await termOf(cluster);
-      await sealAll(world);
+      await sealAll(fixture);
       await bystander.getsNothing();
 
       const carried = await carryOut(
-        world,
+        fixture,
         { command: "runbook reopen-after-seal prod" },
         {
           ...OPENED,
@@ -89,7 +89,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "reopen-after-seal on real clust
       await contractor.getsNothing();
       await bystander.getsFrom();
       expect(await termOf(cluster)).toBe(before + 1);
-      await endDrill(world, carried, {
+      await endDrill(fixture, carried, {
         name: "reopen-after-seal-shamir",
         fault:
           "all three nodes sealed on purpose; one token of a list and one user's logins were stolen; storage was in reach",
@@ -111,14 +111,14 @@ describeOnBoth(
       "with auto-unseal: nodes are restarted one by one, and what no list names is revoked by hand",
       async () => {
         await using kms = await startKms(product);
-        await using world = await startDrill({ product, nodes: 3, seal: autoUnsealOf(kms) });
-        const { cluster } = world;
+        await using fixture = await startDrill({ product, nodes: 3, seal: autoUnsealOf(kms) });
+        const { cluster } = fixture;
         await using thief = await startIntruder(cluster);
         await thief.getsFrom();
-        await sealAll(world);
+        await sealAll(fixture);
 
         const carried = await carryOut(
-          world,
+          fixture,
           { command: "runbook reopen-after-seal prod" },
           {
             ...OPENED,
@@ -139,7 +139,7 @@ describeOnBoth(
         await thief.getsNothing();
         for (const node of cluster.nodes)
           expect((await cluster.call(node, "GET", "sys/seal-status")).body).toMatchObject({ sealed: false });
-        await endDrill(world, carried, {
+        await endDrill(fixture, carried, {
           name: "reopen-after-seal-auto-unseal",
           fault: "all three nodes sealed on purpose; a token was stolen that no list names",
           cluster: "3 nodes, auto-unseal",
@@ -153,9 +153,9 @@ describeOnBoth(
 );
 
 /** Carries emergency-seal out before: what is opened again was closed by people, and their run gave the cluster back. */
-async function sealAll(world: DrillWorld): Promise<void> {
+async function sealAll(fixture: DrillFixture): Promise<void> {
   const { ended } = await carryOut(
-    world,
+    fixture,
     { command: "runbook emergency-seal prod" },
     {
       measure: answeredBy("alice", "seal everything"),

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "@jest/globals";
 import { describeWith, describeOnBoth } from "../../support/real.ts";
 import { answeredBy, carryOut, doneBy, mended, type Moment, type StepHandler } from "./carry-out.ts";
-import { startDrill, type DrillWorld } from "./drill-world.ts";
+import { startDrill, type DrillFixture } from "./drill-fixture.ts";
 import { ACTIVATION, startEnterpriseProxy, type EnterpriseProxy } from "./enterprise-proxy.ts";
 import { commandsOf, openShell, type OperatorShell } from "./operator-shell.ts";
 import { pathOf, textOf } from "./path-of.ts";
@@ -25,15 +25,15 @@ describeOnBoth(["vault", "openbao", "openssl"], "replication-dr on a real cluste
   it(
     "without Vault Enterprise: it stops, and names rebuild-from-snapshot",
     async () => {
-      await using world = await startDrill({ product, nodes: 1 });
+      await using fixture = await startDrill({ product, nodes: 1 });
 
-      const carried = await carryOut(world, { command: "runbook replication-dr" }, {});
+      const carried = await carryOut(fixture, { command: "runbook replication-dr" }, {});
 
       expect(carried.ended.run).toMatchObject({
         result: "stopped",
         text: expect.stringMatching(/this is not Vault Enterprise.+rebuild-from-snapshot/u),
       });
-      await endDrill(world, carried, {
+      await endDrill(fixture, carried, {
         name: "replication-dr-without-enterprise",
         fault: "None: the server is not Vault Enterprise",
         cluster: "1 node, Shamir 2 of 3",
@@ -52,21 +52,21 @@ describeWith(["vault", "openssl"], "replication-dr with the documented responses
       async () => {
         await using proxy = await startEnterpriseProxy("secondary cut off");
         await using old = await startEnterpriseProxy("primary cut off");
-        await using world = await startBehind(proxy, old);
-        const shell = await openShell(world);
+        await using fixture = await startBehind(proxy, old);
+        const shell = await openShell(fixture);
         const run = async (...lines: readonly string[]) => {
           expect((await shell(lines.join(" && ").replaceAll("OLD_PRIMARY", old.address))).code).toBe(0);
         };
-        await logIn(world);
+        await logIn(fixture);
         let ceremony: readonly string[] = [];
         const made: string[] = [];
         const withToken = async (moment: Moment) => await run("DR_TOKEN=$(cat token)", ...commandsOf(moment));
 
-        const carried = await carryOut(world, BROKEN, {
+        const carried = await carryOut(fixture, BROKEN, {
           ...UP_TO_THE_FENCE,
           operation: confirmed(async (moment) => {
             ceremony = commandsOf(moment);
-            made.push(...(await holdCeremony(world, shell, ceremony)));
+            made.push(...(await holdCeremony(fixture, shell, ceremony)));
           }),
           promote: withToken,
           clients: confirmed(withToken),
@@ -74,7 +74,7 @@ describeWith(["vault", "openssl"], "replication-dr with the documented responses
           demote: confirmed(async (moment) => await run(...commandsOf(moment))),
           rejoin: async (moment) => {
             const there = ceremony.map((command) => command.replace(proxy.address, old.address));
-            made.push(...(await holdCeremony(world, shell, there)));
+            made.push(...(await holdCeremony(fixture, shell, there)));
             await withToken(moment);
             proxy.role = "primary";
           },
@@ -87,8 +87,8 @@ describeWith(["vault", "openssl"], "replication-dr with the documented responses
           "secondary/update-primary",
           "secondary/operation-token/delete",
         ]);
-        const secrets = () => [...world.secrets(), ...made, ACTIVATION];
-        await endDrill({ ...world, secrets }, carried, {
+        const secrets = () => [...fixture.secrets(), ...made, ACTIVATION];
+        await endDrill({ ...fixture, secrets }, carried, {
           ...UNTRIED,
           name: "replication-dr-failover",
           fault: "The proxy says that a DR secondary does not reach its primary, and people call the primary lost",
@@ -103,14 +103,14 @@ describeWith(["vault", "openssl"], "replication-dr with the documented responses
       "a primary that was called lost comes back: the run stops before the promotion",
       async () => {
         await using proxy = await startEnterpriseProxy("secondary cut off");
-        await using world = await startBehind(proxy);
+        await using fixture = await startBehind(proxy);
         const comesBack = confirmed(async () => (proxy.role = "secondary"));
 
-        const carried = await carryOut(world, BROKEN, { ...UP_TO_THE_FENCE, operation: comesBack });
+        const carried = await carryOut(fixture, BROKEN, { ...UP_TO_THE_FENCE, operation: comesBack });
 
         expect(carried.ended.run).toMatchObject({ result: "stopped", text: expect.stringContaining("Do not promote") });
         expect(pathOf(carried.ended)).not.toContain("promote");
-        await endDrill(world, carried, {
+        await endDrill(fixture, carried, {
           ...UNTRIED,
           name: "replication-dr-primary-returns",
           fault: "People call the primary lost and fenced; then the proxy says that the link is up again",
@@ -124,16 +124,16 @@ describeWith(["vault", "openssl"], "replication-dr with the documented responses
       "a lagging secondary: no promotion is offered, and the run ends when it follows each write",
       async () => {
         await using proxy = await startEnterpriseProxy("secondary syncing");
-        await using world = await startBehind(proxy);
+        await using fixture = await startBehind(proxy);
         const lagging = { ...BROKEN, alert: "VaultReplicationLagging" };
 
-        const carried = await carryOut(world, lagging, { catch_up: mended(async () => (proxy.role = "secondary")) });
+        const carried = await carryOut(fixture, lagging, { catch_up: mended(async () => (proxy.role = "secondary")) });
 
         expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
         expect(textOf(carried.ended, "status")).toBe(
           "Replication secondary: not healthy (merkle-sync, WAL index 223, connected, lag 95 s).",
         );
-        await endDrill(world, carried, {
+        await endDrill(fixture, carried, {
           ...UNTRIED,
           name: "replication-dr-lagging",
           fault: "The proxy says that a DR secondary stays in merkle-sync",
@@ -147,20 +147,20 @@ describeWith(["vault", "openssl"], "replication-dr with the documented responses
       "a broken link: the run ends when the secondary reaches its primary again",
       async () => {
         await using proxy = await startEnterpriseProxy("secondary cut off");
-        await using world = await startBehind(proxy);
-        const shell = await openShell(world);
+        await using fixture = await startBehind(proxy);
+        const shell = await openShell(fixture);
         const repairs: StepHandler = async (moment) => {
           expect((await shell(commandsOf(moment).join(" && "))).printed).toContain("transient_failure");
           proxy.role = "secondary";
         };
 
-        const carried = await carryOut(world, BROKEN, {
+        const carried = await carryOut(fixture, BROKEN, {
           primary: answeredBy("alice", "it serves or can be repaired"),
           link: repairs,
         });
 
         expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
-        await endDrill(world, carried, {
+        await endDrill(fixture, carried, {
           ...UNTRIED,
           name: "replication-dr-broken-link",
           fault: "The proxy says that a DR secondary does not reach its primary, which still serves",
@@ -172,7 +172,7 @@ describeWith(["vault", "openssl"], "replication-dr with the documented responses
   });
 });
 
-async function startBehind(proxy: EnterpriseProxy, other = proxy): Promise<DrillWorld> {
+async function startBehind(proxy: EnterpriseProxy, other = proxy): Promise<DrillFixture> {
   return await startDrill(
     { product: "vault", nodes: 1, tls: false },
     {
@@ -184,7 +184,7 @@ async function startBehind(proxy: EnterpriseProxy, other = proxy): Promise<Drill
   );
 }
 
-async function logIn({ directory, cluster }: DrillWorld): Promise<void> {
+async function logIn({ directory, cluster }: DrillFixture): Promise<void> {
   await writeFile(join(directory, "operator", ".vault-token"), cluster.rootToken);
 }
 
@@ -196,7 +196,7 @@ function confirmed(work: (moment: Moment) => Promise<unknown>): StepHandler {
 }
 
 /** Runs the printed commands, and gives their secrets. Each line has a shell of its own, so a file keeps DR_TOKEN. */
-async function holdCeremony({ cluster, directory }: DrillWorld, shell: OperatorShell, commands: readonly string[]) {
+async function holdCeremony({ cluster, directory }: DrillFixture, shell: OperatorShell, commands: readonly string[]) {
   const [start = "", share = "", decode = ""] = commands;
   const otp = /^OTP +(?<otp>\w{20,})/mu.exec((await shell(start)).printed)?.groups?.["otp"] ?? "none";
   let printed = "";

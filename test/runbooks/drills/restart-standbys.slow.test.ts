@@ -10,18 +10,18 @@ jest.setTimeout(300_000);
 describeOnBoth(["vault", "openbao", "openssl"], "restart-standbys on a real cluster", (product) => {
   it("with auto-unseal: asks for no key share, and the leader stays", async () => {
     await using kms = await startKms(product);
-    await using world = await startAutoUnsealed(kms);
-    const { name, pid } = await world.cluster.activeNode();
+    await using fixture = await startAutoUnsealed(kms);
+    const { name, pid } = await fixture.cluster.activeNode();
 
-    const carried = await restartStandbys(world);
+    const carried = await restartStandbys(fixture);
 
     expect(carried.ended.run).toMatchObject({ result: "resolved" });
     expect(pathOf(carried.ended).filter((step) => /restart|key_shares/u.test(step))).toEqual([
       "each[0].restart",
       "each[1].restart",
     ]);
-    expect(await world.cluster.activeNode()).toMatchObject({ name, pid });
-    await endDrill(world, carried, {
+    expect(await fixture.cluster.activeNode()).toMatchObject({ name, pid });
+    await endDrill(fixture, carried, {
       name: "restart-standbys-auto-unseal",
       fault: "none",
       cluster: AUTO_UNSEALED,

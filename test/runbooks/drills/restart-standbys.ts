@@ -1,11 +1,11 @@
 import { expect } from "@jest/globals";
 import { carryOut, doneBy, inTurn, mended, type CarriedOut, type StepHandler } from "./carry-out.ts";
-import type { DrillWorld } from "./drill-world.ts";
+import type { DrillFixture } from "./drill-fixture.ts";
 import { standbysOf } from "./seen.ts";
 
 /** Carries out `restart-standbys` on three nodes. A restart that is withdrawn is waited for. */
-export async function restartStandbys(world: DrillWorld): Promise<CarriedOut> {
-  const standbys = await standbysOf(world.cluster);
+export async function restartStandbys(fixture: DrillFixture): Promise<CarriedOut> {
+  const standbys = await standbysOf(fixture.cluster);
   const restarts = standbys.map((node): StepHandler => async (moment) => {
     expect(moment.loaded.run).toMatchObject({ phase: { text: expect.stringContaining(node.name) } });
     await node.kill("SIGTERM");
@@ -13,7 +13,7 @@ export async function restartStandbys(world: DrillWorld): Promise<CarriedOut> {
     await doneBy("alice")(moment);
   });
   return await carryOut(
-    world,
+    fixture,
     { command: "runbook restart-standbys prod" },
     {
       "each.restart": inTurn(...restarts),

@@ -8,7 +8,7 @@ import { kubectlCommandIn, startPodSite, type PodSite } from "../../backup/drill
 import { describeOnBoth } from "../../support/real.ts";
 import { AUTO_UNSEALED, startAutoUnsealed, startKms } from "./auto-unsealed.ts";
 import { approvedBy, carryOut } from "./carry-out.ts";
-import { startDrill, type DrillWorld } from "./drill-world.ts";
+import { startDrill, type DrillFixture } from "./drill-fixture.ts";
 import { endDrill } from "./record.ts";
 import { saidIn } from "./upgrade-hands.ts";
 
@@ -18,14 +18,14 @@ const OVERDUE = { alert: "VaultRestoreDrillOverdue", labels: { destination: "loc
 const COMMAND = { command: "runbook restore-drill prod destination=local" };
 
 /** Gives the cluster a canary and a snapshot, and sealwatch the settings of its drill. */
-async function prepare(world: DrillWorld, site: PodSite, kms?: OpenBaoCluster): Promise<DrillWorld> {
-  const prepared = await prepareRestoreDrill(world.cluster, world.directory, kms);
+async function prepare(fixture: DrillFixture, site: PodSite, kms?: OpenBaoCluster): Promise<DrillFixture> {
+  const prepared = await prepareRestoreDrill(fixture.cluster, fixture.directory, kms);
   await prepared.takeSnapshot("nightly.snap");
-  const config = parse(await readFile(world.configFile, "utf8")) as { clusters: [object] };
+  const config = parse(await readFile(fixture.configFile, "utf8")) as { clusters: [object] };
   const clusters = [{ ...config.clusters[0], restoreDrill: await site.settingsFor(prepared, kms) }];
-  await writeFile(world.configFile, stringify({ ...config, clusters }));
-  await world.app.reload();
-  return { ...world, secrets: () => [...world.secrets(), prepared.token, CONFIDENTIAL.value, CONFIDENTIAL.key] };
+  await writeFile(fixture.configFile, stringify({ ...config, clusters }));
+  await fixture.app.reload();
+  return { ...fixture, secrets: () => [...fixture.secrets(), prepared.token, CONFIDENTIAL.value, CONFIDENTIAL.key] };
 }
 
 describeOnBoth(
@@ -35,24 +35,28 @@ describeOnBoth(
     describe("with Shamir", () => {
       it("makes nothing before the approval, takes the shares through kubectl, and leaves nothing", async () => {
         await using site = await startPodSite(product);
-        await using world = await startDrill({ product, nodes: 3, seal: { type: "shamir", shares: 3, threshold: 2 } });
-        const watched = await prepare(world, site);
+        await using fixture = await startDrill({
+          product,
+          nodes: 3,
+          seal: { type: "shamir", shares: 3, threshold: 2 },
+        });
+        const watched = await prepare(fixture, site);
 
-        const carried = await carryOut(world, OVERDUE, {
+        const carried = await carryOut(fixture, OVERDUE, {
           drill: async (moment) => {
             expect(await site.objects()).toEqual([]);
             await approvedBy("alice")(moment);
             const command = await waitFor(
               "the command for the key holders in Slack",
-              async () => kubectlCommandIn(JSON.stringify(world.slack.payloads())),
+              async () => kubectlCommandIn(JSON.stringify(fixture.slack.payloads())),
               { timeoutMs: 180_000, everyMs: 200 },
             );
-            for (const share of world.cluster.unsealKeys.slice(0, 2)) await site.typeShare(command, share);
+            for (const share of fixture.cluster.unsealKeys.slice(0, 2)) await site.typeShare(command, share);
           },
         });
 
         expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
-        const said = await saidIn(world, carried);
+        const said = await saidIn(fixture, carried);
         expect(said).toContain("the command that takes the shares, in a Pod of namespace drills");
         expect(said).toContain("which was seen not to reach what its NetworkPolicy forbids");
         expect(said).toContain("mounts (same)");
@@ -74,14 +78,14 @@ describeOnBoth(
       it("sends no snapshot while the network plugin ignores the policy, and passes when it heeds it", async () => {
         await using site = await startPodSite(product);
         await using kms = await startKms(product);
-        await using world = await startAutoUnsealed(kms);
-        const watched = await prepare(world, site, kms);
+        await using fixture = await startAutoUnsealed(kms);
+        const watched = await prepare(fixture, site, kms);
 
         site.kubelet.plugin = "ignores policies";
-        const refused = await carryOut(world, OVERDUE, { drill: approvedBy("alice") });
+        const refused = await carryOut(fixture, OVERDUE, { drill: approvedBy("alice") });
 
         expect(refused.ended.run).toMatchObject({ result: "failed" });
-        expect(await saidIn(world, refused)).toContain("reached a port that its NetworkPolicy forbids");
+        expect(await saidIn(fixture, refused)).toContain("reached a port that its NetworkPolicy forbids");
         expect({ forwards: site.kubelet.forwards(), left: await site.objects() }).toEqual({ forwards: 0, left: [] });
         await endDrill(watched, refused, {
           name: "restore-drill-policy-ignored",
@@ -92,10 +96,10 @@ describeOnBoth(
         });
 
         site.kubelet.plugin = "drops";
-        const passed = await carryOut(world, COMMAND, { drill: approvedBy("alice") });
+        const passed = await carryOut(fixture, COMMAND, { drill: approvedBy("alice") });
 
         expect(passed.ended.run).toMatchObject({ result: "resolved" });
-        expect(await saidIn(world, passed)).toContain("The KMS unsealed the copy.");
+        expect(await saidIn(fixture, passed)).toContain("The KMS unsealed the copy.");
         expect(await site.objects()).toEqual([]);
       });
     });

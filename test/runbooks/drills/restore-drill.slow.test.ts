@@ -10,7 +10,7 @@ import { describeOnBoth } from "../../support/real.ts";
 import { giveUp } from "../../support/slack-hands.ts";
 import { startAutoUnsealed, startKms } from "./auto-unsealed.ts";
 import { approvedBy, carryOut, playOut, seeRun, type Moment } from "./carry-out.ts";
-import { startDrill, type DrillWorld } from "./drill-world.ts";
+import { startDrill, type DrillFixture } from "./drill-fixture.ts";
 import { textOf } from "./path-of.ts";
 import { endDrill } from "./record.ts";
 import { saidIn } from "./upgrade-hands.ts";
@@ -21,16 +21,16 @@ const PASSED = /^sealwatch_restore_drill_last_success\{.*destination="local".*\}
 const COMMAND = { command: "runbook restore-drill prod destination=local" };
 
 /** Gives the cluster a canary and a snapshot, and sealwatch the settings of its drill. */
-async function prepare(world: DrillWorld, { kms, more }: { kms?: OpenBaoCluster; more?: object } = {}) {
-  const prepared = await prepareRestoreDrill(world.cluster, world.directory, kms);
-  const secrets = [...world.secrets(), prepared.token, CONFIDENTIAL.value, CONFIDENTIAL.key];
+async function prepare(fixture: DrillFixture, { kms, more }: { kms?: OpenBaoCluster; more?: object } = {}) {
+  const prepared = await prepareRestoreDrill(fixture.cluster, fixture.directory, kms);
+  const secrets = [...fixture.secrets(), prepared.token, CONFIDENTIAL.value, CONFIDENTIAL.key];
   await prepared.takeSnapshot("nightly.snap");
-  const config = parse(await readFile(world.configFile, "utf8")) as { clusters: [object] };
+  const config = parse(await readFile(fixture.configFile, "utf8")) as { clusters: [object] };
   const clusters = [{ ...config.clusters[0], restoreDrill: prepared.restoreDrill }];
-  await writeFile(world.configFile, stringify({ ...config, clusters, ...more }));
-  world.env["PATH"] = dirname(requireBinary("bwrap"));
-  await world.app.reload();
-  return { ...prepared, watched: { ...world, secrets: () => secrets } };
+  await writeFile(fixture.configFile, stringify({ ...config, clusters, ...more }));
+  fixture.env["PATH"] = dirname(requireBinary("bwrap"));
+  await fixture.app.reload();
+  return { ...prepared, watched: { ...fixture, secrets: () => secrets } };
 }
 
 /** Approves, and reads the command for the key holders in Slack. */
@@ -38,40 +38,40 @@ async function approveAndReadCommand(moment: Moment): Promise<string> {
   await approvedBy("alice")(moment);
   return await waitFor(
     "the command for the key holders in Slack",
-    async () => unsealCommandIn(JSON.stringify(moment.world.slack.payloads())),
+    async () => unsealCommandIn(JSON.stringify(moment.fixture.slack.payloads())),
     { timeoutMs: 120_000 },
   );
 }
 
 describeOnBoth(["vault", "openbao", "openssl", "bwrap"], "restore-drill on a real cluster", (product) => {
   it("with Shamir: an abort destroys the waiting copy, and in the next run the key holders open it", async () => {
-    await using world = await startDrill({ product, nodes: 3, seal: { type: "shamir", shares: 3, threshold: 2 } });
-    const { scratch, watched } = await prepare(world);
+    await using fixture = await startDrill({ product, nodes: 3, seal: { type: "shamir", shares: 3, threshold: 2 } });
+    const { scratch, watched } = await prepare(fixture);
 
-    const aborted = await carryOut(world, COMMAND, {
+    const aborted = await carryOut(fixture, COMMAND, {
       drill: async (moment) => {
         await approveAndReadCommand(moment);
         expect(await readdir(scratch)).toHaveLength(1);
-        await giveUp(world, moment.loaded, "alice", { what: "abort", reason: "the key holders have left" });
+        await giveUp(fixture, moment.loaded, "alice", { what: "abort", reason: "the key holders have left" });
       },
     });
 
     expect(aborted.ended.run).toMatchObject({ result: "aborted" });
     expect(await readdir(scratch)).toEqual([]);
 
-    const carried = await carryOut(world, COMMAND, {
+    const carried = await carryOut(fixture, COMMAND, {
       drill: async (moment) => {
         await approvedBy("alice")(moment);
-        const { run } = await seeRun(world, moment.loaded.run.id, "asks for shares", ({ run: now }) =>
+        const { run } = await seeRun(fixture, moment.loaded.run.id, "asks for shares", ({ run: now }) =>
           Boolean(now.status === "open" && "progress" in now.phase && unsealCommandIn(now.phase.progress ?? "")),
         );
         const command = unsealCommandIn(JSON.stringify(run)) ?? "";
-        for (const share of world.cluster.unsealKeys.slice(0, 2)) await typeShare(command, share);
+        for (const share of fixture.cluster.unsealKeys.slice(0, 2)) await typeShare(command, share);
       },
     });
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
-    const said = await saidIn(world, carried);
+    const said = await saidIn(fixture, carried);
     expect(said).toContain("No restore drill is known.");
     expect(said).toContain("The copy needs 2 key shares");
     expect(said).toContain("mounts (same)");
@@ -88,22 +88,22 @@ describeOnBoth(["vault", "openbao", "openssl", "bwrap"], "restore-drill on a rea
   describe("with auto-unseal", () => {
     it("passes, then fails for a cut-off file, and for a seal whose key is gone", async () => {
       await using kms = await startKms(product);
-      await using world = await startAutoUnsealed(kms);
-      const { takeSnapshot, watched } = await prepare(world, { kms });
+      await using fixture = await startAutoUnsealed(kms);
+      const { takeSnapshot, watched } = await prepare(fixture, { kms });
       const overdue = { alert: "VaultRestoreDrillOverdue", labels: { destination: "local", runbook: "restore-drill" } };
 
-      const passed = await carryOut(world, overdue, { drill: approvedBy("alice") });
+      const passed = await carryOut(fixture, overdue, { drill: approvedBy("alice") });
       expect(passed.ended.run).toMatchObject({ result: "resolved" });
 
       await truncate(await takeSnapshot("second.snap"), 4096);
-      const cut = await carryOut(world, COMMAND, { drill: approvedBy("alice") });
+      const cut = await carryOut(fixture, COMMAND, { drill: approvedBy("alice") });
       expect(cut.ended.run).toMatchObject({ result: "stopped", text: expect.stringContaining("Do not count on") });
-      expect(await saidIn(world, cut)).toMatch(/fetch FAILED.*second\.snap/u);
+      expect(await saidIn(fixture, cut)).toMatch(/fetch FAILED.*second\.snap/u);
 
       await takeSnapshot("third.snap");
       const node = await kms.activeNode();
       await kms.call(node, "DELETE", "sys/mounts/transit");
-      const keyless = await carryOut(world, COMMAND, { drill: approvedBy("alice") });
+      const keyless = await carryOut(fixture, COMMAND, { drill: approvedBy("alice") });
 
       expect(keyless.ended.run).toMatchObject({ result: "stopped", text: expect.stringContaining("Do not count on") });
       expect(textOf(keyless.ended, "before")).toContain("The last restore drill failed");
@@ -118,20 +118,20 @@ describeOnBoth(["vault", "openbao", "openssl", "bwrap"], "restore-drill on a rea
 
     it("on a schedule: waits at its gate, and one click makes the drill and its metric", async () => {
       await using kms = await startKms(product);
-      await using world = await startAutoUnsealed(kms);
+      await using fixture = await startAutoUnsealed(kms);
       const inputs = { cluster: "prod", destination: "local" };
       const schedule = [{ name: "drill", runbook: "restore-drill", inputs, when: "* * * * *" }];
-      await prepare(world, { kms, more: { schedule } });
+      await prepare(fixture, { kms, more: { schedule } });
       const { id } = await waitFor(
         "the scheduled run",
-        async () => (await world.app.core.store.runs.list({ open: true, limit: 1 }))[0],
+        async () => (await fixture.app.core.store.runs.list({ open: true, limit: 1 }))[0],
         { timeoutMs: 120_000 },
       );
 
-      const carried = await playOut(world, id, { drill: approvedBy("alice") });
+      const carried = await playOut(fixture, id, { drill: approvedBy("alice") });
 
       expect(carried.ended.run).toMatchObject({ result: "resolved" });
-      await waitFor("the drill's metric", async () => PASSED.exec(await world.scrape()) ?? undefined, {
+      await waitFor("the drill's metric", async () => PASSED.exec(await fixture.scrape()) ?? undefined, {
         timeoutMs: 120_000,
         everyMs: 1000,
       });

@@ -4,7 +4,7 @@ import { promisify } from "node:util";
 import type { OpenBaoCluster, OpenBaoNode } from "../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { requireBinary } from "../../support/binaries.ts";
-import type { DrillWorld } from "./drill-world.ts";
+import type { DrillFixture } from "./drill-fixture.ts";
 
 /** The snapshot from before the upgrade. */
 export const NAME = "before.snap";
@@ -23,23 +23,28 @@ export async function led(cluster: OpenBaoCluster, node: OpenBaoNode): Promise<v
   );
 }
 
-export function backup({ directory }: DrillWorld): string {
+export function backup({ directory }: DrillFixture): string {
   return join(directory, "backups", NAME);
 }
 
-export async function saveSnapshot(world: DrillWorld): Promise<void> {
-  const active = await world.cluster.activeNode();
-  await bao(world, active, ["operator", "raft", "snapshot", "save", backup(world)], world.cluster.rootToken);
+export async function saveSnapshot(fixture: DrillFixture): Promise<void> {
+  const active = await fixture.cluster.activeNode();
+  await bao(fixture, active, ["operator", "raft", "snapshot", "save", backup(fixture)], fixture.cluster.rootToken);
 }
 
-export async function bao(world: DrillWorld, node: OpenBaoNode, args: readonly string[], token: string): Promise<void> {
+export async function bao(
+  fixture: DrillFixture,
+  node: OpenBaoNode,
+  args: readonly string[],
+  token: string,
+): Promise<void> {
   const env = {
     VAULT_ADDR: node.address,
-    VAULT_CACERT: world.cluster.caFile,
+    VAULT_CACERT: fixture.cluster.caFile,
     VAULT_TOKEN: token,
-    HOME: world.directory,
+    HOME: fixture.directory,
   };
-  await promisify(execFile)(requireBinary(`${world.cluster.product}-previous`), args, { env });
+  await promisify(execFile)(requireBinary(`${fixture.cluster.product}-previous`), args, { env });
 }
 
 export async function write(cluster: OpenBaoCluster, name: string, value: number): Promise<void> {

@@ -13,7 +13,7 @@ import {
   type StepHandler,
 } from "./carry-out.ts";
 import { runKubectl } from "./kubectl.ts";
-import type { KubernetesDrillWorld } from "./on-kubernetes.ts";
+import type { KubernetesDrillFixture } from "./on-kubernetes.ts";
 import { commandsOf } from "./operator-shell.ts";
 import { endDrill } from "./record.ts";
 import { backup, bao, joined, led, NAME, read, saveSnapshot, versionsOf, write } from "./rollback-hands.ts";
@@ -33,16 +33,16 @@ describeOnBoth(NEEDS, "rollback-upgrade on Kubernetes", (product) => {
   const { OLD, NEW } = VERSIONS[product];
 
   it("takes the upgraded standby out of raft, deletes its claim and evicts its pod, and it joins empty and old", async () => {
-    await using world = await startUpgrade(product);
-    const { cluster, pods } = world;
+    await using fixture = await startUpgrade(product);
+    const { cluster, pods } = fixture;
     const leader = await cluster.activeNode();
     const [standby] = await standbysOf(cluster);
-    await recreatePod(world, standby);
+    await recreatePod(fixture, standby);
     await write(cluster, "after", 2);
-    const before = await claimsOf(world);
+    const before = await claimsOf(fixture);
 
     const carried = await carryOut(
-      world,
+      fixture,
       { command: `runbook rollback-upgrade prod vault-0 version=${OLD} snapshot=${NAME}` },
       {
         image: mended(async () => await pods.setImage(pods.firstImage)),
@@ -58,10 +58,10 @@ describeOnBoth(NEEDS, "rollback-upgrade on Kubernetes", (product) => {
     expect(await versionsOf(cluster)).toEqual([OLD, OLD, OLD]);
     expect((await cluster.activeNode()).name).toBe(leader.name);
     expect(await read(cluster, leader, "after")).toBe(2);
-    const replaced = [...(await claimsOf(world))].filter(([name, uid]) => before.get(name) !== uid);
+    const replaced = [...(await claimsOf(fixture))].filter(([name, uid]) => before.get(name) !== uid);
     expect(replaced.map(([name]) => name)).toEqual([`data-${standby.name}`]);
-    expect(await countEvictions(world)).toBe(1);
-    await endDrill(world, carried, {
+    expect(await countEvictions(fixture)).toBe(1);
+    await endDrill(fixture, carried, {
       name: "rollback-upgrade-standby-on-kubernetes",
       fault: `one standby's pod upgraded to ${NEW}, which is not wanted, while the leader has ${OLD}`,
       cluster: SEALS[product].cluster,
@@ -76,18 +76,18 @@ describeOnBoth(NEEDS, "rollback-upgrade on Kubernetes", (product) => {
   const isShamir = SEALS[product].seal.type === "shamir";
 
   it("when all are new, scales to 0 and up again around the restore, and deletes no claim", async () => {
-    await using world = await startUpgrade(product);
-    const { cluster, pods } = world;
+    await using fixture = await startUpgrade(product);
+    const { cluster, pods } = fixture;
     await write(cluster, "before", 1);
-    await saveSnapshot(world);
-    for (const node of [...(await standbysOf(cluster)), await cluster.activeNode()]) await recreatePod(world, node);
+    await saveSnapshot(fixture);
+    for (const node of [...(await standbysOf(cluster)), await cluster.activeNode()]) await recreatePod(fixture, node);
     await write(cluster, "after", 2);
-    const claims = await claimsOf(world);
+    const claims = await claimsOf(fixture);
     const first = cluster.node("vault-0");
     let root = "";
 
     const carried = await carryOut(
-      world,
+      fixture,
       { command: `runbook rollback-upgrade prod vault-0 version=${OLD} snapshot=${NAME}` },
       {
         loss: answeredBy("alice", "everything since the snapshot is lost"),
@@ -103,7 +103,7 @@ describeOnBoth(NEEDS, "rollback-upgrade on Kubernetes", (product) => {
         throw_away: mended(async () => (root = await initialise(cluster, isShamir))),
         restore: mended(async () => {
           await led(cluster, first);
-          await bao(world, first, ["operator", "raft", "snapshot", "restore", "-force", backup(world)], root);
+          await bao(fixture, first, ["operator", "raft", "snapshot", "restore", "-force", backup(fixture)], root);
         }),
         halt_pod: approvedBy("bob", "carol"),
         start_pod: approvedBy("bob"),
@@ -126,8 +126,8 @@ describeOnBoth(NEEDS, "rollback-upgrade on Kubernetes", (product) => {
     expect(await versionsOf(cluster)).toEqual([OLD, OLD, OLD]);
     const active = await cluster.activeNode();
     expect([await read(cluster, active, "before"), await read(cluster, active, "after")]).toEqual([1, undefined]);
-    expect(await claimsOf(world)).toEqual(claims);
-    await endDrill(world, carried, {
+    expect(await claimsOf(fixture)).toEqual(claims);
+    await endDrill(fixture, carried, {
       name: "rollback-upgrade-snapshot-on-kubernetes",
       fault: `all pods upgraded to ${NEW}, which is not wanted`,
       cluster: SEALS[product].cluster,
@@ -139,40 +139,40 @@ describeOnBoth(NEEDS, "rollback-upgrade on Kubernetes", (product) => {
 
 describeWith([...NEEDS, "kubectl"], "Vault: rollback-upgrade on Kubernetes", () => {
   it("with `whenScaled: Delete`, the printed scale-down keeps every claim", async () => {
-    await using world = await startOldPods("vault", { pods: { whenScaled: "Delete" } });
-    await saveSnapshot(world);
-    const claims = await claimsOf(world);
+    await using fixture = await startOldPods("vault", { pods: { whenScaled: "Delete" } });
+    await saveSnapshot(fixture);
+    const claims = await claimsOf(fixture);
 
     await carryOut(
-      world,
+      fixture,
       { command: `runbook rollback-upgrade prod vault-0 version=1.18.5 snapshot=${NAME}` },
       {
         loss: answeredBy("alice", "everything since the snapshot is lost"),
         image_for_all: skippedBy("alice", "no pod is started here"),
         scale_down: skippedBy("alice", "it is refused"),
-        stop_all: async (moment) => await runKubectl(world, commandsOf(moment).join("\n")),
+        stop_all: async (moment) => await runKubectl(fixture, commandsOf(moment).join("\n")),
         aside: abortedBy("alice", "the pods are stopped"),
       },
     );
 
-    await waitFor("the last pod to end", async () => (await world.pods.read()).pods.length === 0 || undefined);
-    expect(await claimsOf(world)).toEqual(claims);
+    await waitFor("the last pod to end", async () => (await fixture.pods.read()).pods.length === 0 || undefined);
+    expect(await claimsOf(fixture)).toEqual(claims);
     expect(
-      (await world.pods.read()).claims.filter(({ metadata }) => metadata.deletionTimestamp === undefined),
+      (await fixture.pods.read()).claims.filter(({ metadata }) => metadata.deletionTimestamp === undefined),
     ).toHaveLength(3);
   });
 });
 
 /** The StatefulSet has the new image, and no pod has it yet. */
-async function startUpgrade(product: ServerProduct): Promise<KubernetesDrillWorld> {
-  const world = await startOldPods(product);
-  await world.cluster.call(await world.cluster.activeNode(), "POST", "sys/mounts/kept", { type: "kv" });
-  await world.pods.setImage(newImageOf(product));
-  return world;
+async function startUpgrade(product: ServerProduct): Promise<KubernetesDrillFixture> {
+  const fixture = await startOldPods(product);
+  await fixture.cluster.call(await fixture.cluster.activeNode(), "POST", "sys/mounts/kept", { type: "kv" });
+  await fixture.pods.setImage(newImageOf(product));
+  return fixture;
 }
 
 /** The uid of each claim, by its name. */
-async function claimsOf({ pods }: KubernetesDrillWorld): Promise<ReadonlyMap<string, string>> {
+async function claimsOf({ pods }: KubernetesDrillFixture): Promise<ReadonlyMap<string, string>> {
   return new Map((await pods.read()).claims.map(({ metadata }) => [metadata.name, metadata.uid]));
 }
 

@@ -5,7 +5,7 @@ import { requireBinary } from "../../support/binaries.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { AUTO_UNSEALED, isSealed, startKms } from "./auto-unsealed.ts";
 import { answeredBy, carryOut, doneBy, mended, seeRun, type Script } from "./carry-out.ts";
-import { startDrill, type DrillWorld } from "./drill-world.ts";
+import { startDrill, type DrillFixture } from "./drill-fixture.ts";
 import { endDrill } from "./record.ts";
 import { backup, bao, identityOf, joined, led, NAME, read, saveSnapshot, versionsOf, write } from "./rollback-hands.ts";
 import { OFFERED, saidIn, startedNew, VERSIONS } from "./upgrade-hands.ts";
@@ -20,8 +20,8 @@ describeOnBoth(
     const command = `runbook rollback-upgrade prod vault-0 version=${OLD} snapshot=${NAME}`;
 
     it("while an old node leads, the new standby is emptied and copies everything from it: nothing is lost", async () => {
-      await using world = await startOld(product);
-      const { cluster } = world;
+      await using fixture = await startOld(product);
+      const { cluster } = fixture;
       await write(cluster, "before", 1);
       const leader = await cluster.activeNode();
       const standby = cluster.nodes.find((node) => node !== leader) ?? leader;
@@ -29,7 +29,7 @@ describeOnBoth(
       await write(cluster, "after", 2);
 
       const carried = await carryOut(
-        world,
+        fixture,
         { command },
         {
           "standbys.replace": mended(async () => {
@@ -44,7 +44,7 @@ describeOnBoth(
       );
 
       expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
-      expect(await saidIn(world, carried)).toContain("Nothing was lost.");
+      expect(await saidIn(fixture, carried)).toContain("Nothing was lost.");
       expect(await versionsOf(cluster)).toEqual([OLD, OLD, OLD]);
       expect((await cluster.activeNode()).name).toBe(leader.name);
       for (const [name, value] of [
@@ -52,7 +52,7 @@ describeOnBoth(
         ["after", 2],
       ] as const)
         expect(await read(cluster, leader, name)).toBe(value);
-      await endDrill(world, carried, {
+      await endDrill(fixture, carried, {
         name: "rollback-upgrade-one-standby",
         fault: `one standby upgraded to ${NEW}, which is not wanted, while the leader has ${OLD}`,
         cluster: "3 nodes, Shamir 2 of 3",
@@ -71,18 +71,18 @@ describeOnBoth(
     const command = `runbook rollback-upgrade prod vault-0 version=${OLD} snapshot=${NAME}`;
 
     it("when all are new, the snapshot is restored into the old version and opened with the old shares", async () => {
-      await using world = await startOld(product);
-      const { cluster } = world;
+      await using fixture = await startOld(product);
+      const { cluster } = fixture;
       await write(cluster, "before", 1);
       const identity = await identityOf(await cluster.activeNode(), cluster);
-      await saveSnapshot(world);
+      await saveSnapshot(fixture);
       for (const node of cluster.nodes) await upgrade(product, node);
       await write(cluster, "after", 2);
       const first = cluster.node("vault-0");
       let throwAway = { root: "", share: "" };
 
       const carried = await carryOut(
-        world,
+        fixture,
         { command },
         {
           ...untilOneIsEmpty(cluster),
@@ -101,9 +101,9 @@ describeOnBoth(
           restore: mended(async () => {
             await led(cluster, first);
             await bao(
-              world,
+              fixture,
               first,
-              ["operator", "raft", "snapshot", "restore", "-force", backup(world)],
+              ["operator", "raft", "snapshot", "restore", "-force", backup(fixture)],
               throwAway.root,
             );
           }),
@@ -135,7 +135,7 @@ describeOnBoth(
       expect(await identityOf(active, cluster)).toBe(identity);
       expect(await read(cluster, active, "before")).toBe(1);
       expect(await read(cluster, active, "after")).toBeUndefined();
-      await endDrill(world, carried, {
+      await endDrill(fixture, carried, {
         name: "rollback-upgrade-from-the-snapshot",
         fault: `all nodes upgraded to ${NEW}, which is not wanted`,
         cluster: "3 nodes, Shamir 2 of 3",
@@ -155,14 +155,14 @@ describe("with auto-unseal", () => {
 
       it("the restored node does not seal, and the run waits for its restart before the others join", async () => {
         await using kms = await startKms(product);
-        await using world = await startOld(product, { type: "transit", from: kms });
-        const { cluster } = world;
+        await using fixture = await startOld(product, { type: "transit", from: kms });
+        const { cluster } = fixture;
         await write(cluster, "before", 1);
-        await saveSnapshot(world);
+        await saveSnapshot(fixture);
         for (const node of cluster.nodes) {
           await node.kill("SIGTERM");
           await startedNew(product, node, []);
-          await unsealedItself(world, node);
+          await unsealedItself(fixture, node);
         }
         await write(cluster, "after", 2);
         const first = cluster.node("vault-0");
@@ -170,7 +170,7 @@ describe("with auto-unseal", () => {
         let restoredProcess: number | undefined;
 
         const carried = await carryOut(
-          world,
+          fixture,
           { command: `runbook rollback-upgrade prod vault-0 version=${OLD} snapshot=${NAME}` },
           {
             ...untilOneIsEmpty(cluster),
@@ -182,11 +182,11 @@ describe("with auto-unseal", () => {
             restore: mended(async () => {
               await led(cluster, first);
               restoredProcess = first.pid;
-              await bao(world, first, ["operator", "raft", "snapshot", "restore", "-force", backup(world)], root);
+              await bao(fixture, first, ["operator", "raft", "snapshot", "restore", "-force", backup(fixture)], root);
             }),
             halt: async ({ loaded }) => {
               await seeRun(
-                world,
+                fixture,
                 loaded.run.id,
                 "waits for the stop",
                 ({ run }) =>
@@ -205,7 +205,7 @@ describe("with auto-unseal", () => {
             join: mended(async () => {
               for (const node of cluster.nodes.slice(1)) {
                 await node.start();
-                await unsealedItself(world, node);
+                await unsealedItself(fixture, node);
               }
             }),
           },
@@ -216,7 +216,7 @@ describe("with auto-unseal", () => {
         const active = await cluster.activeNode();
         expect(await read(cluster, active, "before")).toBe(1);
         expect(await read(cluster, active, "after")).toBeUndefined();
-        await endDrill(world, carried, {
+        await endDrill(fixture, carried, {
           name: "rollback-upgrade-auto-unseal",
           fault: `all nodes upgraded to ${NEW}, which is not wanted`,
           cluster: AUTO_UNSEALED,
@@ -244,20 +244,20 @@ function untilOneIsEmpty(cluster: OpenBaoCluster): Script {
   };
 }
 
-async function unsealedItself(world: DrillWorld, node: OpenBaoNode): Promise<void> {
-  await waitFor(`${node.name} unseal itself`, async () => ((await isSealed(world, node)) ? undefined : true), {
+async function unsealedItself(fixture: DrillFixture, node: OpenBaoNode): Promise<void> {
+  await waitFor(`${node.name} unseal itself`, async () => ((await isSealed(fixture, node)) ? undefined : true), {
     timeoutMs: 60_000,
   });
 }
 
 const SHAMIR = { type: "shamir", shares: 3, threshold: 2 } as const;
 
-async function startOld(product: ServerProduct, seal: OpenBaoSeal = SHAMIR): Promise<DrillWorld> {
-  const world = await startDrill({ product, nodes: 3, seal, binary: requireBinary(`${product}-previous`) }, OFFERED);
-  const { cluster } = world;
+async function startOld(product: ServerProduct, seal: OpenBaoSeal = SHAMIR): Promise<DrillFixture> {
+  const fixture = await startDrill({ product, nodes: 3, seal, binary: requireBinary(`${product}-previous`) }, OFFERED);
+  const { cluster } = fixture;
   const active = await cluster.activeNode();
   await cluster.call(active, "POST", "sys/mounts/kept", { type: "kv" });
-  return world;
+  return fixture;
 }
 
 async function upgrade(product: ServerProduct, node: OpenBaoNode): Promise<void> {

@@ -6,12 +6,12 @@ import { actionPolicies } from "../../../src/actions/policy.ts";
 import { mintingFor, operatorSetups, policySources, policyText } from "../../../src/cli/subcommands/policy.ts";
 import type { ServerProduct } from "../../../src/demo/openbao/openbao.ts";
 import { renderPolicy } from "../../../src/lib/vault-policy.ts";
-import { settingsOf } from "../../acceptance/night-world.ts";
+import { settingsOf } from "../../acceptance/night-fixture.ts";
 import { startPostgresql, type RunningPostgresql } from "../../support/postgresql.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { giveUp } from "../../support/slack-hands.ts";
 import { answeredBy, approvedBy, carryOut, inTurn, type CarriedOut, type StepHandler } from "./carry-out.ts";
-import { startDrill, type DrillWorld } from "./drill-world.ts";
+import { startDrill, type DrillFixture } from "./drill-fixture.ts";
 import { openShell } from "./operator-shell.ts";
 import { pathOf, textOf } from "./path-of.ts";
 import { endDrill } from "./record.ts";
@@ -37,15 +37,15 @@ describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "rotate-database-r
     await using site = await startSite(product);
     const earlier = await site.credentials();
 
-    const carried = await carryOut(site.world, COMMAND, PEOPLE_AGREE);
+    const carried = await carryOut(site.fixture, COMMAND, PEOPLE_AGREE);
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
     expect(await site.logIn({ username: USER, password: OLD_PASSWORD })).toBe("wrong password");
     expect([await site.logIn(earlier), await site.logIn(await site.credentials())]).toEqual(["accepted", "accepted"]);
-    expect(await readdir(join(site.world.directory, "backups"), { recursive: true })).toContainEqual(
+    expect(await readdir(join(site.fixture.directory, "backups"), { recursive: true })).toContainEqual(
       expect.stringMatching(/database-root-[\d-]+\.snap$/u),
     );
-    await endDrill(site.world, carried, {
+    await endDrill(site.fixture, carried, {
       ...STORY,
       name: "rotate-database-root-known-password",
       fault: "people know the password of the connection's user",
@@ -57,24 +57,24 @@ describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "rotate-database-r
   describe("wrong turns", () => {
     it("rotates nothing while the user is shared, the URL holds the password, or, with the URL mended, the database is down", async () => {
       await using site = await startSite(product);
-      const { world, admin, url, database } = site;
+      const { fixture, admin, url, database } = site;
 
       await site.connect("reports", {});
-      const shared = await carryOut(world, COMMAND, {});
+      const shared = await carryOut(fixture, COMMAND, {});
       await admin("DELETE", "database/config/reports");
       const inUrl = `host=127.0.0.1 port=${database.port} dbname=postgres user=${USER} password=${OLD_PASSWORD}`;
       await site.connect("orders", { connection_url: inUrl });
-      const literal = await carryOut(world, COMMAND, {});
+      const literal = await carryOut(fixture, COMMAND, {});
 
       expect(endOf(shared)).toContain(`\`${USER}\` is shared with config/reports`);
       expect(await site.logIn({ username: USER, password: OLD_PASSWORD })).toBe("accepted");
       const story = { ...STORY, verified: "PostgreSQL still accepts the old password" };
-      await endDrill(world, shared, {
+      await endDrill(fixture, shared, {
         ...story,
         name: "rotate-database-root-shared-user",
         fault: "a second connection has the same user",
       });
-      await endDrill(world, literal, {
+      await endDrill(fixture, literal, {
         ...story,
         name: "rotate-database-root-password-in-url",
         fault: "the URL holds the password instead of a template",
@@ -83,13 +83,13 @@ describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "rotate-database-r
       const [mend = ""] = commandsIn(endOf(literal));
       await site.type(mend.replace("'URL'", `'${url}'`).replace("=USER", `=${USER}`), OLD_PASSWORD);
       await database.stop();
-      const carried = await carryOut(site.world, COMMAND, PEOPLE_AGREE);
+      const carried = await carryOut(site.fixture, COMMAND, PEOPLE_AGREE);
 
       expect(pathOf(carried.ended).at(-1)).toBe("no_login");
       expect(textOf(carried.ended, "before")).toContain("cannot log in to the database of orders");
       await site.database.start();
       expect(await site.logIn({ username: USER, password: OLD_PASSWORD })).toBe("accepted");
-      await endDrill(site.world, carried, {
+      await endDrill(site.fixture, carried, {
         ...STORY,
         name: "rotate-database-root-database-down",
         fault: "PostgreSQL is stopped",
@@ -107,15 +107,15 @@ describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "rotate-database-r
         expect(moment.loaded.run).toMatchObject({ phase: { name: "unknown" } });
         await site.database.start();
         expect(await site.logIn({ username: USER, password: OLD_PASSWORD })).toBe("accepted");
-        await giveUp(moment.world, moment.loaded, "bob", { what: "retry", reason: "the old password works" });
+        await giveUp(moment.fixture, moment.loaded, "bob", { what: "retry", reason: "the old password works" });
       };
 
       const rotate = inTurn(stops, decided, PEOPLE_AGREE.rotate);
-      const carried = await carryOut(site.world, COMMAND, { ...PEOPLE_AGREE, rotate });
+      const carried = await carryOut(site.fixture, COMMAND, { ...PEOPLE_AGREE, rotate });
 
       expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
       expect(await site.logIn({ username: USER, password: OLD_PASSWORD })).toBe("wrong password");
-      await endDrill(site.world, carried, {
+      await endDrill(site.fixture, carried, {
         ...STORY,
         name: "rotate-database-root-outcome-unknown",
         fault: "PostgreSQL stops while the rotation's gate is open",
@@ -130,14 +130,14 @@ describeOnBoth(["vault", "openbao", "openssl", "postgresql"], "rotate-database-r
         await PEOPLE_AGREE.after(moment);
       };
 
-      const carried = await carryOut(site.world, COMMAND, { ...PEOPLE_AGREE, after: overwritten });
+      const carried = await carryOut(site.fixture, COMMAND, { ...PEOPLE_AGREE, after: overwritten });
 
       expect(endOf(carried)).toContain("Vault was not seen to log in afterwards.");
       const [reset = "", write = ""] = commandsIn(endOf(carried));
       await site.type(write, "set-by-the-administrator");
       await site.type(reset, "");
       expect(await site.logIn(await site.credentials())).toBe("accepted");
-      await endDrill(site.world, carried, {
+      await endDrill(site.fixture, carried, {
         ...STORY,
         name: "rotate-database-root-locked-out",
         fault: "the password is changed in PostgreSQL right after the rotation",
@@ -167,25 +167,25 @@ async function startSite(product: ServerProduct) {
     operator: { auth: { method: "approle", roleId: "operator", secretId: { file: join(directory, "secret-id") } } },
   });
   const started = stack.use(await startDrill({ product, nodes: 1 }, { entry }));
-  const world: DrillWorld = { ...started, secrets: () => [...started.secrets(), OLD_PASSWORD] };
-  const admin = administratorOf(world);
+  const fixture: DrillFixture = { ...started, secrets: () => [...started.secrets(), OLD_PASSWORD] };
+  const admin = administratorOf(fixture);
   const url = `postgresql://{{username}}:{{password}}@127.0.0.1:${database.port}/postgres?sslmode=disable`;
   const usual = { plugin_name: "postgresql-database-plugin", allowed_roles: "app", connection_url: url };
   const connect = async (name: string, settings: object) =>
     await admin("POST", `database/config/${name}`, { ...usual, username: USER, password: OLD_PASSWORD, ...settings });
 
-  await allowMinting(world);
+  await allowMinting(fixture);
   await database.execute("postgres", `CREATE ROLE ${USER} LOGIN CREATEROLE PASSWORD '${OLD_PASSWORD}'`);
   await admin("POST", "sys/mounts/database", { type: "database" });
   await connect("orders", {});
   const creation = `CREATE ROLE "{{name}}" LOGIN PASSWORD '{{password}}'`;
   await admin("POST", "database/roles/app", { db_name: "orders", creation_statements: creation });
-  const type = await typistOf(world);
+  const type = await typistOf(fixture);
   // On a busy machine sealwatch's very first poll may time out, and the runbook would call the cluster unhealthy.
-  await world.scrape();
+  await fixture.scrape();
   const owned = stack.move();
   return {
-    world,
+    fixture,
     database,
     admin,
     url,
@@ -197,7 +197,7 @@ async function startSite(product: ServerProduct) {
   };
 }
 
-function administratorOf({ cluster }: DrillWorld) {
+function administratorOf({ cluster }: DrillFixture) {
   return async (method: string, path: string, body?: unknown): Promise<unknown> => {
     const response = await cluster.call(await cluster.activeNode(), method, path, body);
     if (response.statusCode >= 300) throw new Error(`${method} ${path}: ${JSON.stringify(response)}`);
@@ -206,9 +206,9 @@ function administratorOf({ cluster }: DrillWorld) {
 }
 
 /** Gives the cluster exactly what `sealwatch policy` prints. */
-async function allowMinting(world: DrillWorld): Promise<void> {
-  const admin = administratorOf(world);
-  const settings = await settingsOf(world.configFile, world.env);
+async function allowMinting(fixture: DrillFixture): Promise<void> {
+  const admin = administratorOf(fixture);
+  const settings = await settingsOf(fixture.configFile, fixture.env);
   await admin("PUT", "sys/policies/acl/operator", { policy: policyText(settings, "operator") });
   for (const setup of operatorSetups(settings.config)) {
     const { policies, role } = mintingFor(setup, actionPolicies(policySources(settings)));
@@ -220,14 +220,14 @@ async function allowMinting(world: DrillWorld): Promise<void> {
   await admin("POST", "sys/auth/approle", { type: "approle" });
   await admin("POST", role, { token_policies: "operator", token_ttl: "5m", role_id: "operator" });
   const { secret_id: secretId } = (await admin("POST", `${role}/secret-id`, {})) as { readonly secret_id: string };
-  await writeFile(join(world.directory, "secret-id"), secretId);
+  await writeFile(join(fixture.directory, "secret-id"), secretId);
 }
 
 /** Runs a printed command with the root token, and with `password` in its FILE. */
-async function typistOf(world: DrillWorld) {
-  const shell = await openShell(world);
-  const home = join(world.directory, "operator");
-  await writeFile(join(home, ".vault-token"), world.cluster.rootToken);
+async function typistOf(fixture: DrillFixture) {
+  const shell = await openShell(fixture);
+  const home = join(fixture.directory, "operator");
+  await writeFile(join(home, ".vault-token"), fixture.cluster.rootToken);
   return async (line: string, password: string): Promise<void> => {
     await writeFile(join(home, "FILE"), password);
     expect({ line, code: (await shell(line)).code }).toEqual({ line, code: 0 });

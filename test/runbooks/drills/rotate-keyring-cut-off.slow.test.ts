@@ -6,7 +6,7 @@ import { describeOnBoth } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
 import { nodesWithoutKey, stepDown } from "../../troubles/cut-rotation.ts";
 import { approvedBy, carryOut, skippedBy } from "./carry-out.ts";
-import { startDrill } from "./drill-world.ts";
+import { startDrill } from "./drill-fixture.ts";
 import { restartStandbys } from "./restart-standbys.ts";
 import { termAt, allTextOf } from "./seen.ts";
 
@@ -23,10 +23,10 @@ const KEYRING_WRITES: Readonly<Record<ServerProduct, number>> = { vault: 2, open
 
 describeOnBoth(["vault", "openbao", "openssl"], "rotate-keyring whose call is cut off", (product) => {
   it("leaves a standby that seals itself when it takes over, and a second rotation does not prevent that", async () => {
-    await using world = await startCutOff(product, KEYRING_WRITES[product]);
-    const { cluster, leader } = world;
+    await using fixture = await startCutOff(product, KEYRING_WRITES[product]);
+    const { cluster, leader } = fixture;
 
-    const { ended } = await carryOut(world, COMMAND, SCRIPT);
+    const { ended } = await carryOut(fixture, COMMAND, SCRIPT);
     await cluster.call(leader, "PUT", "sys/rotate");
 
     expect(ended.run).toMatchObject({ result: "stopped" });
@@ -36,11 +36,11 @@ describeOnBoth(["vault", "openbao", "openssl"], "rotate-keyring whose call is cu
   });
 
   it("leads to restart-standbys if the term rose, and then a standby takes over", async () => {
-    await using world = await startCutOff(product, KEYRING_WRITES[product]);
-    const { cluster, leader } = world;
+    await using fixture = await startCutOff(product, KEYRING_WRITES[product]);
+    const { cluster, leader } = fixture;
 
-    const { ended } = await carryOut(world, COMMAND, SCRIPT);
-    const restarted = await restartStandbys(world);
+    const { ended } = await carryOut(fixture, COMMAND, SCRIPT);
+    const restarted = await restartStandbys(fixture);
 
     expect(ended.run).toMatchObject({ text: expect.stringContaining("Start the runbook restart-standbys") });
     expect(restarted.ended.run).toMatchObject({ result: "resolved" });
@@ -50,10 +50,10 @@ describeOnBoth(["vault", "openbao", "openssl"], "rotate-keyring whose call is cu
   });
 
   it("opens a second gate if the term stayed, and after that rotation a standby takes over", async () => {
-    await using world = await startCutOff(product, 1);
-    const { cluster, leader } = world;
+    await using fixture = await startCutOff(product, 1);
+    const { cluster, leader } = fixture;
 
-    const { ended } = await carryOut(world, COMMAND, SCRIPT);
+    const { ended } = await carryOut(fixture, COMMAND, SCRIPT);
 
     expect(ended.run).toMatchObject({ result: "resolved" });
     expect(ended.run.gates.map(({ outcome }) => outcome)).toEqual(["agreed", "agreed"]);
@@ -72,12 +72,12 @@ async function startCutOff(product: ServerProduct, write: number) {
     return { "vault-0": `http://127.0.0.1:${(proxy.address() as AddressInfo).port}` };
   };
   const options = { product, nodes: 3, tls: false, links: true, multiplier: 5 } as const;
-  const world = stack.use(await startDrill(options, { addresses, runbooks: ["rotate-keyring", "restart-standbys"] }));
-  await waitUntilSettled(world.cluster);
-  const leader = await world.cluster.activeNode();
+  const fixture = stack.use(await startDrill(options, { addresses, runbooks: ["rotate-keyring", "restart-standbys"] }));
+  await waitUntilSettled(fixture.cluster);
+  const leader = await fixture.cluster.activeNode();
   expect(leader.name).toBe("vault-0");
   const started = stack.move();
-  return { ...world, leader, [Symbol.asyncDispose]: async () => await started.disposeAsync() };
+  return { ...fixture, leader, [Symbol.asyncDispose]: async () => await started.disposeAsync() };
 }
 
 /** Passes each connection on to `vault-0`. */

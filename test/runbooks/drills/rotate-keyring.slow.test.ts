@@ -6,7 +6,7 @@ import { waitUntilSettled } from "../../support/settled.ts";
 import { approve } from "../../support/slack-hands.ts";
 import { AUTO_UNSEALED, startAutoUnsealed, startKms } from "./auto-unsealed.ts";
 import { approvedBy, carryOut, type StepHandler } from "./carry-out.ts";
-import { startDrill } from "./drill-world.ts";
+import { startDrill } from "./drill-fixture.ts";
 import { openShell } from "./operator-shell.ts";
 import { textOf } from "./path-of.ts";
 import { endDrill } from "./record.ts";
@@ -19,12 +19,12 @@ const THREE = { cluster: "3 nodes, Shamir 2 of 3", begun: "/vault runbook" };
 
 describeOnBoth(["vault", "openbao", "openssl"], "rotate-keyring on a real cluster", (product) => {
   it("from the alert's card: the term rises on every node, the old shares unseal, and the offered command works", async () => {
-    await using world = await startDrill({ product, nodes: 3, multiplier: 5 });
-    const { cluster } = world;
+    await using fixture = await startDrill({ product, nodes: 3, multiplier: 5 });
+    const { cluster } = fixture;
     await cluster.call(await cluster.activeNode(), "POST", "cubbyhole/before", { written: "with the old key" });
 
     const alert = { alert: "VaultKeyringOld", labels: { runbook: "rotate-keyring", severity: "warning" } };
-    const carried = await carryOut(world, alert, { rotate: approvedBy("bob") });
+    const carried = await carryOut(fixture, alert, { rotate: approvedBy("bob") });
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
     for (const node of cluster.nodes) expect(await termAt(cluster, node)).toBe(2);
@@ -35,13 +35,13 @@ describeOnBoth(["vault", "openbao", "openssl"], "rotate-keyring on a real cluste
     const before = await cluster.call(active, "GET", "cubbyhole/before");
     expect(before.body).toMatchObject({ data: { written: "with the old key" } });
     const [, offered = ""] = textOf(carried.ended, "done").split("```");
-    const shell = await openShell(world);
+    const shell = await openShell(fixture);
     const login = `${product === "vault" ? "vault" : "bao"} login -no-print -address=${active.address}`;
     expect((await shell(login, cluster.rootToken)).code).toBe(0);
     expect((await shell(offered.trim())).code).toBe(0);
     const automatic = await cluster.call(active, "GET", "sys/rotate/config");
     expect(automatic.body).toMatchObject({ data: { enabled: true, interval: "4320h0m0s" } });
-    await endDrill(world, carried, {
+    await endDrill(fixture, carried, {
       ...THREE,
       name: "rotate-keyring-old-key",
       fault: "the cluster still has its first key",
@@ -53,17 +53,17 @@ describeOnBoth(["vault", "openbao", "openssl"], "rotate-keyring on a real cluste
 
   describe("wrong turns", () => {
     it("rotates nothing while a node is sealed, nor while one is cut off and lags", async () => {
-      await using world = await startDrill({ product, nodes: 3, multiplier: 5, links: true });
-      const { cluster } = world;
+      await using fixture = await startDrill({ product, nodes: 3, multiplier: 5, links: true });
+      const { cluster } = fixture;
       const standby = await standbyOf(cluster);
 
       await standby.seal();
-      const sealed = await carryOut(world, COMMAND, {});
+      const sealed = await carryOut(fixture, COMMAND, {});
       await standby.unseal();
       await waitUntilSettled(cluster);
       standby.link?.cut();
       await waitUntilUnhealthy(cluster);
-      const lagging = await carryOut(world, COMMAND, {});
+      const lagging = await carryOut(fixture, COMMAND, {});
 
       expect(sealed.ended.run).toMatchObject({
         text: expect.stringContaining(`Sealed: ${standby.name}. Start the runbook sealed-node.`),
@@ -72,8 +72,8 @@ describeOnBoth(["vault", "openbao", "openssl"], "rotate-keyring on a real cluste
       for (const { ended } of [sealed, lagging]) expect(ended.run).toMatchObject({ result: "stopped", gates: [] });
       expect(await termAt(cluster, await cluster.activeNode())).toBe(1);
       const story = { ...THREE, verified: "sys/key-status still has term 1" };
-      await endDrill(world, sealed, { ...story, name: "rotate-keyring-sealed-node", fault: "a standby is sealed" });
-      await endDrill(world, lagging, {
+      await endDrill(fixture, sealed, { ...story, name: "rotate-keyring-sealed-node", fault: "a standby is sealed" });
+      await endDrill(fixture, lagging, {
         ...story,
         name: "rotate-keyring-lagging-node",
         fault: "a standby is cut off from raft",
@@ -81,20 +81,20 @@ describeOnBoth(["vault", "openbao", "openssl"], "rotate-keyring on a real cluste
     });
 
     it("does not rotate a second time if another operator rotates while people decide", async () => {
-      await using world = await startDrill({ product, nodes: 1 });
-      const { cluster } = world;
+      await using fixture = await startDrill({ product, nodes: 1 });
+      const { cluster } = fixture;
       const active = await cluster.activeNode();
       const overtaken: StepHandler = async (moment) => {
         await cluster.call(active, "PUT", "sys/rotate");
-        await approve(moment.world, moment.loaded, "bob");
+        await approve(moment.fixture, moment.loaded, "bob");
       };
 
-      const carried = await carryOut(world, COMMAND, { rotate: overtaken });
+      const carried = await carryOut(fixture, COMMAND, { rotate: overtaken });
 
       expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
       expect(textOf(carried.ended, "done")).toContain("One rotation is enough.");
       expect(await termAt(cluster, active)).toBe(2);
-      await endDrill(world, carried, {
+      await endDrill(fixture, carried, {
         name: "rotate-keyring-term-moved",
         fault: "another operator rotates while the gate is open",
         cluster: "1 node, Shamir 2 of 3",
@@ -105,15 +105,15 @@ describeOnBoth(["vault", "openbao", "openssl"], "rotate-keyring on a real cluste
 
     it("with auto-unseal needs no key service for the rotation, and a node unseals itself afterwards", async () => {
       await using kms = await startKms(product);
-      await using world = await startAutoUnsealed(kms);
-      const { cluster } = world;
+      await using fixture = await startAutoUnsealed(kms);
+      const { cluster } = fixture;
       const keyService = await kms.activeNode();
       const withoutKeyService: StepHandler = async (moment) => {
         await keyService.seal();
         await approvedBy("bob")(moment);
       };
 
-      const carried = await carryOut(world, COMMAND, { rotate: withoutKeyService });
+      const carried = await carryOut(fixture, COMMAND, { rotate: withoutKeyService });
 
       expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
       await keyService.unseal();
@@ -125,7 +125,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "rotate-keyring on a real cluste
         "the new term on the restarted node",
         async () => (await termAt(cluster, standby)) === 2 || undefined,
       );
-      await endDrill(world, carried, {
+      await endDrill(fixture, carried, {
         name: "rotate-keyring-key-service-away",
         fault: "the key service is sealed while the gate is open",
         cluster: AUTO_UNSEALED,

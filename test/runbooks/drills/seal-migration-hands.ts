@@ -6,7 +6,7 @@ import { prepareSeal } from "../../../src/demo/openbao/seals.ts";
 import { configFile } from "../../../src/demo/openbao/server-node.ts";
 import { currentTitle } from "../../../src/runs/screen/request.ts";
 import { answeredBy, approvedBy, seeRun, type Moment, type StepHandler, type Script } from "./carry-out.ts";
-import type { DrillWorld } from "./drill-world.ts";
+import type { DrillFixture } from "./drill-fixture.ts";
 import { commandsOf, openShell, type OperatorShell } from "./operator-shell.ts";
 
 export type Target = "auto-unseal" | "shamir";
@@ -29,11 +29,11 @@ const TAKEN_ALL_THE_SAME = /barrier seal type of "\w+" does not match expected t
 
 const STANZA = /^seal "transit" \{[^}]*\}$/mu;
 
-export async function handsFor(world: DrillWorld, kms: OpenBaoCluster): Promise<Hands> {
-  const { cluster } = world;
-  const shell = await openShell(world);
+export async function handsFor(fixture: DrillFixture, kms: OpenBaoCluster): Promise<Hands> {
+  const { cluster } = fixture;
+  const shell = await openShell(fixture);
   const configured = STANZA.exec(await readFile(configFile((await cluster.activeNode()).directory), "utf8"))?.[0];
-  const transit = configured ?? (await prepareSeal({ type: "transit", from: kms }, world.directory, cluster.name));
+  const transit = configured ?? (await prepareSeal({ type: "transit", from: kms }, fixture.directory, cluster.name));
   const stanzas = (to: Target): Stanzas =>
     to === "shamir"
       ? { old: transit, migrating: transit.replace("{", '{\n  disabled = "true"'), final: "" }
@@ -63,9 +63,9 @@ export async function handsFor(world: DrillWorld, kms: OpenBaoCluster): Promise<
 }
 
 /** The node that the manual step names in its title. */
-export function nodeOf({ world, loaded: { run } }: Moment): OpenBaoNode {
+export function nodeOf({ fixture, loaded: { run } }: Moment): OpenBaoNode {
   const text = run.status === "open" ? currentTitle(run) : "";
-  return world.cluster.node(/vault-\d/u.exec(text)?.[0] ?? text);
+  return fixture.cluster.node(/vault-\d/u.exec(text)?.[0] ?? text);
 }
 
 async function stopWith(node: OpenBaoNode, stanza: string): Promise<void> {
@@ -80,22 +80,22 @@ export async function restartWith(node: OpenBaoNode, stanza: string): Promise<vo
 }
 
 /** Waits until the manual step shows this text as its progress. */
-export async function seeProgress({ world, loaded }: Moment, text: string): Promise<void> {
+export async function seeProgress({ fixture, loaded }: Moment, text: string): Promise<void> {
   await seeRun(
-    world,
+    fixture,
     loaded.run.id,
     `shows "${text}"`,
     ({ run }) => run.status === "open" && run.phase.name === "manual" && run.phase.progress?.includes(text) === true,
   );
 }
 
-export async function writeSecret({ cluster }: DrillWorld): Promise<void> {
+export async function writeSecret({ cluster }: DrillFixture): Promise<void> {
   await cluster.call(await cluster.activeNode(), "POST", "sys/mounts/kv", { type: "kv" });
   await cluster.call(await cluster.activeNode(), "POST", "kv/payroll", { iban: "kept" });
 }
 
 /** Checks the seal that every node reports, and the secret from before. */
-export async function expectMigrated({ cluster }: DrillWorld, to: Target): Promise<void> {
+export async function expectMigrated({ cluster }: DrillFixture, to: Target): Promise<void> {
   const seal = to === "shamir" ? { type: "shamir", recovery_seal: false } : { type: "transit", recovery_seal: true };
   for (const node of cluster.nodes) {
     const { body } = await cluster.call(node, "GET", "sys/seal-status");
@@ -105,6 +105,6 @@ export async function expectMigrated({ cluster }: DrillWorld, to: Target): Promi
   expect(body).toMatchObject({ data: { iban: "kept" } });
 }
 
-export function backupsOf({ directory }: DrillWorld): string {
+export function backupsOf({ directory }: DrillFixture): string {
   return join(directory, "backups");
 }

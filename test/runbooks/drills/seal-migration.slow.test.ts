@@ -15,7 +15,7 @@ import {
   type StepHandler,
   type Script,
 } from "./carry-out.ts";
-import { startDrill, type DrillWorld } from "./drill-world.ts";
+import { startDrill, type DrillFixture } from "./drill-fixture.ts";
 import { commandsOf } from "./operator-shell.ts";
 import { endDrill } from "./record.ts";
 import {
@@ -37,21 +37,21 @@ const SHAMIR = "3 nodes, Shamir 2 of 3";
 const VERIFIED = "sys/seal-status of every node has the new seal and no migration, and a secret from before is read";
 
 /** A cluster that holds a secret, and has the other seal. Its leader must not change by itself on a busy machine. */
-async function startBefore(to: Target, kms: OpenBaoCluster, nodes: 1 | 3 = 3): Promise<DrillWorld> {
+async function startBefore(to: Target, kms: OpenBaoCluster, nodes: 1 | 3 = 3): Promise<DrillFixture> {
   const seal = to === "shamir" ? ({ type: "transit", from: kms } as const) : ({ type: "shamir" } as const);
-  const world = await startDrill({ product: kms.product, nodes, seal, multiplier: 2 });
-  await writeSecret(world);
-  return world;
+  const fixture = await startDrill({ product: kms.product, nodes, seal, multiplier: 2 });
+  await writeSecret(fixture);
+  return fixture;
 }
 
-async function migrate(world: DrillWorld, to: Target, script: Script) {
-  return await carryOut(world, { command: `runbook seal-migration prod to=${to}` }, script);
+async function migrate(fixture: DrillFixture, to: Target, script: Script) {
+  return await carryOut(fixture, { command: `runbook seal-migration prod to=${to}` }, script);
 }
 
 /** The step before keeps its button until Slack has taken the edit. */
 function aborted(reason: string): StepHandler {
   return async (moment) => {
-    await moment.world.app.slack?.idle();
+    await moment.fixture.app.slack?.idle();
     await abortedBy("alice", reason)(moment);
   };
 }
@@ -84,20 +84,22 @@ describeOnBoth(["vault", "openbao", "openssl"], "seal-migration on a real cluste
   describe("from Shamir to transit", () => {
     it("migrates, and every node then unseals itself after a restart", async () => {
       await using kms = await startKms(product);
-      await using world = await startBefore("auto-unseal", kms);
-      const hands = await handsFor(world, kms);
+      await using fixture = await startBefore("auto-unseal", kms);
+      const hands = await handsFor(fixture, kms);
 
-      const carried = await migrate(world, "auto-unseal", hands.script("auto-unseal"));
+      const carried = await migrate(fixture, "auto-unseal", hands.script("auto-unseal"));
 
       expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
-      await expectMigrated(world, "auto-unseal");
+      await expectMigrated(fixture, "auto-unseal");
       const done = Object.entries(stepsOf(carried.ended)).flatMap(([id, status]) => (status === "done" ? [id] : []));
       expect(done.filter((id) => /[.](?:start_again|unseal)$/u.test(id))).toEqual(
         [0, 1, 2].map((round) => `restarts[${round}].start_again`),
       );
-      const snapshots = (await readdir(backupsOf(world), { recursive: true })).filter((name) => name.endsWith(".snap"));
+      const snapshots = (await readdir(backupsOf(fixture), { recursive: true })).filter((name) =>
+        name.endsWith(".snap"),
+      );
       expect(snapshots.sort()).toEqual([expect.stringContaining("new-seal-"), expect.stringContaining("old-seal-")]);
-      await endDrill(world, carried, {
+      await endDrill(fixture, carried, {
         name: "seal-migration-to-transit",
         fault: "none: the cluster goes from Shamir to a transit key",
         cluster: SHAMIR,
@@ -110,18 +112,18 @@ describeOnBoth(["vault", "openbao", "openssl"], "seal-migration on a real cluste
   describe("from transit to Shamir", () => {
     it("migrates, and the recovery key then unseals every node while the KMS is stopped", async () => {
       await using kms = await startKms(product);
-      await using world = await startBefore("shamir", kms);
-      const script = (await handsFor(world, kms)).script("shamir");
+      await using fixture = await startBefore("shamir", kms);
+      const script = (await handsFor(fixture, kms)).script("shamir");
       const withoutKeyService: StepHandler = async (moment) => {
         await kms.stop();
         await script["restarts.stop"]?.(moment);
       };
 
-      const carried = await migrate(world, "shamir", { ...script, "restarts[0].stop": withoutKeyService });
+      const carried = await migrate(fixture, "shamir", { ...script, "restarts[0].stop": withoutKeyService });
 
       expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
-      await expectMigrated(world, "shamir");
-      await endDrill(world, carried, {
+      await expectMigrated(fixture, "shamir");
+      await endDrill(fixture, carried, {
         name: "seal-migration-to-shamir",
         fault: "none: the cluster goes from a transit key to Shamir",
         cluster: AUTO_UNSEALED,
@@ -134,12 +136,12 @@ describeOnBoth(["vault", "openbao", "openssl"], "seal-migration on a real cluste
   describe("with wrong turns", () => {
     it("names an old configuration and a missing KMS, refuses a share without -migrate, and goes on after an abort", async () => {
       await using kms = await startKms(product);
-      await using world = await startBefore("auto-unseal", kms);
-      const hands = await handsFor(world, kms);
+      await using fixture = await startBefore("auto-unseal", kms);
+      const hands = await handsFor(fixture, kms);
       const { old, migrating, final } = hands.stanzas("auto-unseal");
       const script = hands.script("auto-unseal");
 
-      const begun = await migrate(world, "auto-unseal", {
+      const begun = await migrate(fixture, "auto-unseal", {
         ...script,
         "prepare[0].configure": async (moment) => {
           await restartWith(nodeOf(moment), old);
@@ -152,15 +154,15 @@ describeOnBoth(["vault", "openbao", "openssl"], "seal-migration on a real cluste
         },
         "prepare[0].migrate": async (moment) => {
           const [command = ""] = commandsOf(moment);
-          const { printed } = await hands.shell(command.replace(" -migrate", ""), world.cluster.unsealKeys[0]);
+          const { printed } = await hands.shell(command.replace(" -migrate", ""), fixture.cluster.unsealKeys[0]);
           expect(printed.includes("migrate option not provided")).toBe(true);
           await seeProgress(moment, "Unseal progress 0/2");
           await hands.enterShares(moment);
         },
         "prepare[1].migrate": aborted("the second key holder has left"),
       });
-      expect(await saidIn(world, begun)).toContain("The migration is half done");
-      const carried = await migrate(world, "auto-unseal", {
+      expect(await saidIn(fixture, begun)).toContain("The migration is half done");
+      const carried = await migrate(fixture, "auto-unseal", {
         ...script,
         "restarts[0].start_again": async (moment) => {
           await expect(restartWith(nodeOf(moment), old)).rejects.toThrow("the process ended");
@@ -171,8 +173,8 @@ describeOnBoth(["vault", "openbao", "openssl"], "seal-migration on a real cluste
 
       expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
       expect(stepsOf(carried.ended)).toMatchObject({ "pending[0].resume": "done", step_down: "done" });
-      await expectMigrated(world, "auto-unseal");
-      await endDrill(world, carried, {
+      await expectMigrated(fixture, "auto-unseal");
+      await endDrill(fixture, carried, {
         name: "seal-migration-wrong-turns",
         fault:
           "a first run met an old configuration, a stopped KMS and a share without -migrate, and was aborted while a node waited; in this one the old leader is started with the old configuration",
@@ -184,9 +186,9 @@ describeOnBoth(["vault", "openbao", "openssl"], "seal-migration on a real cluste
 
     async function recoverFromKmsFailure({ onEveryStandby }: { readonly onEveryStandby: boolean }) {
       await using kms = await startKms(product);
-      await using world = await startBefore("shamir", kms);
-      const { cluster } = world;
-      const hands = await handsFor(world, kms);
+      await using fixture = await startBefore("shamir", kms);
+      const { cluster } = fixture;
+      const hands = await handsFor(fixture, kms);
       const { old, migrating, final } = hands.stanzas("shamir");
       const script = hands.script("shamir");
       const leader = await cluster.activeNode();
@@ -207,7 +209,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "seal-migration on a real cluste
       };
 
       // A node whose migration failed can still win raft's election, and then no node is active until it restarts.
-      let carried = await migrate(world, "shamir", {
+      let carried = await migrate(fixture, "shamir", {
         ...finishing,
         step_down: inTurn(stepDownWithoutKms, markedDoneBy("bob", "it is no longer active")),
         failed: async (moment) => {
@@ -226,12 +228,12 @@ describeOnBoth(["vault", "openbao", "openssl"], "seal-migration on a real cluste
       // If the old leader won the election, it has to step down once more.
       if (allTextOf(carried.ended).includes("The migration was not seen to end")) {
         await waitUntilSettled(cluster);
-        carried = await migrate(world, "shamir", finishing);
+        carried = await migrate(fixture, "shamir", finishing);
       }
 
       expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
-      await expectMigrated(world, "shamir");
-      await endDrill(world, carried, {
+      await expectMigrated(fixture, "shamir");
+      await endDrill(fixture, carried, {
         name: `seal-migration-${onEveryStandby ? "standbys-sealed" : "key-service-away"}`,
         fault:
           "the KMS was stopped when the leader stepped down, so the migration failed; later the old leader is started with the old configuration",
@@ -252,21 +254,21 @@ describeOnBoth(["vault", "openbao", "openssl"], "seal-migration on a real cluste
 
     it("goes back as its rollback says before the step-down, and refuses while a node is stopped", async () => {
       await using kms = await startKms(product);
-      await using world = await startBefore("auto-unseal", kms);
-      const hands = await handsFor(world, kms);
-      const [standby] = await standbysOf(world.cluster);
+      await using fixture = await startBefore("auto-unseal", kms);
+      const hands = await handsFor(fixture, kms);
+      const [standby] = await standbysOf(fixture.cluster);
       const script = hands.script("auto-unseal");
-      await migrate(world, "auto-unseal", { ...script, "prepare[1].configure": aborted("not today") });
+      await migrate(fixture, "auto-unseal", { ...script, "prepare[1].configure": aborted("not today") });
 
       await restartWith(standby, hands.stanzas("auto-unseal").old);
       await standby.unseal();
-      await expectMigrated(world, "shamir");
+      await expectMigrated(fixture, "shamir");
       await standby.kill();
-      const carried = await migrate(world, "auto-unseal", {});
+      const carried = await migrate(fixture, "auto-unseal", {});
 
       expect(carried.ended.run).toMatchObject({ status: "finished", result: "stopped" });
       expect(allTextOf(carried.ended)).toContain(`Not now: ${standby.name} is unreachable`);
-      await endDrill(world, carried, {
+      await endDrill(fixture, carried, {
         name: "seal-migration-node-stopped",
         fault: "a prepared standby got its old configuration back, and was then killed",
         cluster: SHAMIR,
@@ -278,20 +280,20 @@ describeOnBoth(["vault", "openbao", "openssl"], "seal-migration on a real cluste
 
     it("takes a single node to transit and back, and goes on while no node leads", async () => {
       await using kms = await startKms(product);
-      await using world = await startBefore("auto-unseal", kms, 1);
-      const hands = await handsFor(world, kms);
+      await using fixture = await startBefore("auto-unseal", kms, 1);
+      const hands = await handsFor(fixture, kms);
 
-      await migrate(world, "auto-unseal", hands.script("auto-unseal"));
-      await expectMigrated(world, "auto-unseal");
-      await migrate(world, "shamir", { ...hands.script("shamir"), "prepare.migrate": aborted("a pause") });
-      const carried = await migrate(world, "shamir", {
+      await migrate(fixture, "auto-unseal", hands.script("auto-unseal"));
+      await expectMigrated(fixture, "auto-unseal");
+      await migrate(fixture, "shamir", { ...hands.script("shamir"), "prepare.migrate": aborted("a pause") });
+      const carried = await migrate(fixture, "shamir", {
         ...hands.script("shamir"),
         finished: answeredBy("alice", "no"),
       });
 
       expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
-      await expectMigrated(world, "shamir");
-      await endDrill(world, carried, {
+      await expectMigrated(fixture, "shamir");
+      await endDrill(fixture, carried, {
         name: "seal-migration-single-node",
         fault: "after a run to transit, the run back to Shamir was aborted while the node waited for its shares",
         cluster: "1 node, Shamir 2 of 3 at first",

@@ -11,7 +11,7 @@ import {
   type Script,
   skippedBy,
 } from "./carry-out.ts";
-import { type DrillWorld } from "./drill-world.ts";
+import { type DrillFixture } from "./drill-fixture.ts";
 import { holds } from "../../support/slack-hands.ts";
 import { FULL_RUN } from "../../support/tiers.ts";
 import { startIntruder, type Intruder } from "./intruder.ts";
@@ -28,14 +28,14 @@ const NOTICED_WITHIN_MS = 5000;
 type Case = { readonly name: string; readonly words: string; readonly itself: boolean };
 
 /** Carries out `emergency-seal` while an intruder reads on every node. With `itself`, restarted nodes unseal themselves. */
-export async function sealUnderAttack(world: DrillWorld, { name, words, itself }: Case): Promise<void> {
-  const { cluster } = world;
+export async function sealUnderAttack(fixture: DrillFixture, { name, words, itself }: Case): Promise<void> {
+  const { cluster } = fixture;
   await using intruder = await startIntruder(cluster);
   await intruder.getsFrom();
   const quiet = async (): Promise<void> => await expectQuiet(cluster, intruder);
 
   const carried = await carryOut(
-    world,
+    fixture,
     { command: "runbook emergency-seal prod" },
     {
       ...AS_INSTRUCTED,
@@ -43,7 +43,7 @@ export async function sealUnderAttack(world: DrillWorld, { name, words, itself }
       stop_open: closedByHand,
       "rounds[0].guard": itself ? unsealedAgain(intruder, quiet) : afterwards(quiet, skippedBy("alice", "we open it")),
       ...(itself && {
-        "rounds[0].stop_again": async ({ world: { cluster: server } }) => await stopOpenNode(server, intruder),
+        "rounds[0].stop_again": async ({ fixture: { cluster: server } }) => await stopOpenNode(server, intruder),
         "rounds[1].guard": mended(async ({ cluster: server }) => await restartRest(server)),
         "rounds[1].seal_again": sealedByTwo,
         "rounds[1].stop_again": closedByHand,
@@ -58,11 +58,11 @@ export async function sealUnderAttack(world: DrillWorld, { name, words, itself }
   expect(carried.ended.run.gates.map(({ outcome }) => outcome)).toEqual(itself ? ["agreed", "agreed"] : ["agreed"]);
   expect(pathOf(carried.ended).filter((step) => step.endsWith("alarm"))).toHaveLength(itself ? 2 : 0);
   const noticed = itself
-    ? `; a node that was restarted was noticed ${await expectNoticed(world, carried.ended.run.id)} ms after it was unsealed`
+    ? `; a node that was restarted was noticed ${await expectNoticed(fixture, carried.ended.run.id)} ms after it was unsealed`
     : "";
-  const stored = JSON.stringify(await world.app.core.store.runs.read(carried.ended.run.id));
+  const stored = JSON.stringify(await fixture.app.core.store.runs.read(carried.ended.run.id));
   for (const secret of [intruder.token, intruder.accessor]) expect(stored).not.toContain(secret);
-  await endDrill(world, carried, {
+  await endDrill(fixture, carried, {
     name: `emergency-seal-${name}`,
     fault: "a leaked token in use on every node, nobody knows how far it goes",
     cluster: words,
@@ -77,7 +77,7 @@ const AS_INSTRUCTED: Script = {
   reason: answeredBy("alice", "a token leaked"),
   // OpenBao 2.7.2 sometimes exits when it is sealed; whoever checks sees that the process is gone.
   silent: async (moment) => {
-    expect(moment.world.cluster.nodes.some(({ pid }) => pid === undefined)).toBe(true);
+    expect(moment.fixture.cluster.nodes.some(({ pid }) => pid === undefined)).toBe(true);
     await doneBy("alice")(moment);
   },
 };
@@ -97,7 +97,7 @@ const unsealedAt = new Map<string, number>();
 
 /** Somebody's automation restarts a node, and it unseals itself; the run has to see it. */
 function unsealedAgain(intruder: Intruder, quiet: () => Promise<void>): StepHandler {
-  return async ({ world: { cluster }, loaded }: Moment) => {
+  return async ({ fixture: { cluster }, loaded }: Moment) => {
     await quiet();
     const [node] = cluster.nodes;
     if (node === undefined) throw new Error("there is no node");
@@ -111,7 +111,7 @@ function unsealedAgain(intruder: Intruder, quiet: () => Promise<void>): StepHand
   };
 }
 
-async function expectNoticed({ app, slack }: DrillWorld, runId: string): Promise<number> {
+async function expectNoticed({ app, slack }: DrillFixture, runId: string): Promise<number> {
   await slack.waitForMessage((message) => message.broadcast && holds(message, "Unsealed again on prod"));
   const stored = await app.core.store.runs.read(runId);
   const seen = stored.find(({ event }) => event.type === "StepSucceeded" && event.step === "rounds[0].guard");

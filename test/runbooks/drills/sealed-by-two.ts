@@ -10,7 +10,7 @@ export const sealedByTwo: StepHandler = async (moment) => {
 };
 
 /** What no call can seal on Vault is closed as the run says: restarted under Shamir, stopped under auto-unseal. */
-export const closedByHand: StepHandler = async ({ world: { cluster }, loaded: { run } }) => {
+export const closedByHand: StepHandler = async ({ fixture: { cluster }, loaded: { run } }) => {
   const instruction = run.status === "open" && run.phase.name === "manual" ? run.phase.text : "";
   for (const node of cluster.nodes.filter(({ name, pid }) => pid !== undefined && instruction.includes(name))) {
     const { body } = await cluster.call(node, "GET", "sys/seal-status", undefined, "");

@@ -10,15 +10,15 @@ import { standbysOf, stepsOf, allTextOf } from "./seen.ts";
 describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster with auto-unseal", (product) => {
   it("with the key service stopped: the node does not even start, nobody takes it for lost, and it is seen when both are back", async () => {
     await using kms = await startKms(product);
-    await using world = await startAutoUnsealed(kms);
-    const { cluster } = world;
+    await using fixture = await startAutoUnsealed(kms);
+    const { cluster } = fixture;
     const [node] = await standbysOf(cluster);
     await kms.nodes[0]?.kill();
     await node.kill();
     await expect(node.start()).rejects.toMatchObject({ reason: "refused" });
 
     const carried = await carryOut(
-      world,
+      fixture,
       { command: `runbook sealed-node prod ${node.name}` },
       {
         "kms.state": answeredBy("alice", "unreachable"),
@@ -40,8 +40,8 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster w
       caught_up: "done",
     });
     expect(Object.keys(stepsOf(carried.ended)).filter((step) => step.endsWith(".again"))).toEqual([]);
-    expect(await isSealed(world, node)).toBe(false);
-    await endDrill(world, carried, {
+    expect(await isSealed(fixture, node)).toBe(false);
+    await endDrill(fixture, carried, {
       name: "sealed-node-kms-stopped",
       fault: "the key service is stopped, and a node that was killed cannot start",
       cluster: AUTO_UNSEALED,
@@ -52,12 +52,12 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster w
 
   it("sealed by a call while the key service works: it is restarted, alone, and followed until it has caught up", async () => {
     await using kms = await startKms(product);
-    await using world = await startAutoUnsealed(kms);
-    const [node, other] = await sealOne(world.cluster);
+    await using fixture = await startAutoUnsealed(kms);
+    const [node, other] = await sealOne(fixture.cluster);
     const untouched = other.pid;
 
     const carried = await carryOut(
-      world,
+      fixture,
       { alert: "VaultNodeSealed", labels: { vault_node: node.name } },
       {
         "kms.state": answeredBy("alice", "works"),
@@ -75,9 +75,9 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster w
       "kms.restart[0].again": "done",
       caught_up: "done",
     });
-    expect(await isSealed(world, node)).toBe(false);
+    expect(await isSealed(fixture, node)).toBe(false);
     expect(other.pid).toBe(untouched);
-    await endDrill(world, carried, {
+    await endDrill(fixture, carried, {
       name: "sealed-node-by-a-call-auto-unseal",
       fault: "one node sealed by a call; the key service works",
       cluster: AUTO_UNSEALED,
@@ -88,14 +88,14 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster w
 
   it("refuses the restart of a node that is only unreachable, with the arithmetic, when the others are too few", async () => {
     await using kms = await startKms(product);
-    await using world = await startAutoUnsealed(kms);
-    const { cluster } = world;
+    await using fixture = await startAutoUnsealed(kms);
+    const { cluster } = fixture;
     const [sealed, hanging] = await sealOne(cluster);
     const process = hanging.pid;
     hanging.suspend();
 
     const carried = await carryOut(
-      world,
+      fixture,
       { command: `runbook sealed-node prod ${sealed.name}` },
       {
         "kms.state": answeredBy("alice", "works"),
@@ -110,8 +110,8 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster w
     );
     expect(hanging.pid).toBe(process);
     await waitFor("a leader, now that the node goes on", async () => await cluster.activeNode());
-    expect(await isSealed(world, hanging)).toBe(false);
-    await endDrill(world, carried, {
+    expect(await isSealed(fixture, hanging)).toBe(false);
+    await endDrill(fixture, carried, {
       name: "sealed-node-restart-refused",
       fault: "one node sealed by a call, and a standby hangs (SIGSTOP)",
       cluster: AUTO_UNSEALED,

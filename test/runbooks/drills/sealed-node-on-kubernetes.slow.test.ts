@@ -6,7 +6,7 @@ import { disableTransitKey, enableTransitKey } from "../../support/transit-key.t
 import { AUTO_UNSEALED, isSealed, startKms } from "./auto-unsealed.ts";
 import { answeredBy, approvedBy, carryOut, doneBy, mended, type StepHandler } from "./carry-out.ts";
 import { runKubectl } from "./kubectl.ts";
-import { startKubernetesDrill, type KubernetesDrillWorld } from "./on-kubernetes.ts";
+import { startKubernetesDrill, type KubernetesDrillFixture } from "./on-kubernetes.ts";
 import { commandsOf } from "./operator-shell.ts";
 import { textOf } from "./path-of.ts";
 import { endDrill } from "./record.ts";
@@ -20,12 +20,12 @@ jest.setTimeout(400_000);
 describeOnBoth(NEEDS, "sealed-node on Kubernetes", (product) => {
   it("with auto-unseal: evicts the sealed node's pod, and no other, and follows the new one until it has caught up", async () => {
     await using kms = await startKms(product);
-    await using world = await startKubernetesDrill(unsealedBy(kms));
-    const sealed = await sealLeader(world);
-    const before = await readUids(world);
+    await using fixture = await startKubernetesDrill(unsealedBy(kms));
+    const sealed = await sealLeader(fixture);
+    const before = await readUids(fixture);
 
     const carried = await carryOut(
-      world,
+      fixture,
       { alert: "VaultNodeSealed", labels: { vault_node: sealed.name } },
       { "kms.state": answeredBy("alice", "works"), "kms.restart.evict": approvedBy("bob") },
     );
@@ -33,9 +33,9 @@ describeOnBoth(NEEDS, "sealed-node on Kubernetes", (product) => {
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved", gates: [{ outcome: "agreed" }] });
     expect(textOf(carried.ended, "log")).toContain("vault is sealed");
     expect(stepsOf(carried.ended)).toMatchObject({ "kms.restart[0].again": "skipped", caught_up: "done" });
-    expect(await readReplaced(world, before)).toEqual([sealed.name]);
-    expect(await isSealed(world, sealed)).toBe(false);
-    await endDrill(world, carried, {
+    expect(await readReplaced(fixture, before)).toEqual([sealed.name]);
+    expect(await isSealed(fixture, sealed)).toBe(false);
+    await endDrill(fixture, carried, {
       name: "sealed-node-evicted",
       fault: "the leader sealed by a call; the key service works",
       cluster: CLUSTER,
@@ -47,14 +47,14 @@ describeOnBoth(NEEDS, "sealed-node on Kubernetes", (product) => {
 
 describeOnBoth([...NEEDS, "kubectl"], "sealed-node and kms-unavailable on Kubernetes", (product) => {
   it("with a Shamir seal: shows why the server restarted, and gives the command for the shares in its pod", async () => {
-    await using world = await startKubernetesDrill({ product, nodes: 3 });
-    const [node] = await standbysOf(world.cluster);
-    const before = await readUids(world);
-    await crash(world, node);
+    await using fixture = await startKubernetesDrill({ product, nodes: 3 });
+    const [node] = await standbysOf(fixture.cluster);
+    const before = await readUids(fixture);
+    await crash(fixture, node);
     const program = product === "vault" ? "vault" : "bao";
 
     const carried = await carryOut(
-      world,
+      fixture,
       { alert: "VaultNodeSealed", labels: { vault_node: node.name } },
       {
         "each.key_shares": async (moment) => {
@@ -68,9 +68,9 @@ describeOnBoth([...NEEDS, "kubectl"], "sealed-node and kms-unavailable on Kubern
     expect(textOf(carried.ended, "pod")).toContain("not ready, restarted once, last exited with Error, code 137");
     expect(textOf(carried.ended, "events")).toContain("Back-off restarting failed container");
     expect(stepsOf(carried.ended)).toMatchObject({ host: "done", crash: "done", log: "done", caught_up: "done" });
-    expect(await readReplaced(world, before)).toEqual([]);
-    expect(await isSealed(world, node)).toBe(false);
-    await endDrill(world, carried, {
+    expect(await readReplaced(fixture, before)).toEqual([]);
+    expect(await isSealed(fixture, node)).toBe(false);
+    await endDrill(fixture, carried, {
       name: "sealed-node-crashed-pod-shamir",
       fault: "a standby's process is killed, and its container starts again",
       cluster: "3 nodes, Shamir 2 of 3, as pods",
@@ -81,13 +81,13 @@ describeOnBoth([...NEEDS, "kubectl"], "sealed-node and kms-unavailable on Kubern
 
   it("without a leader: leaves to people what the budget forbids, and evicts once it allows", async () => {
     await using kms = await startKms(product);
-    await using world = await startKubernetesDrill(unsealedBy(kms));
-    const sealed = [await sealLeader(world), await sealLeader(world)].map(({ name }) => name).sort();
-    const before = await readUids(world);
-    const deletedByHand: StepHandler = async (moment) => await runKubectl(world, commandsOf(moment).join());
+    await using fixture = await startKubernetesDrill(unsealedBy(kms));
+    const sealed = [await sealLeader(fixture), await sealLeader(fixture)].map(({ name }) => name).sort();
+    const before = await readUids(fixture);
+    const deletedByHand: StepHandler = async (moment) => await runKubectl(fixture, commandsOf(moment).join());
 
     const carried = await carryOut(
-      world,
+      fixture,
       { alert: "VaultNodeSealed", labels: { vault_node: sealed[0] ?? "" } },
       {
         "kms.state": answeredBy("alice", "works"),
@@ -100,9 +100,9 @@ describeOnBoth([...NEEDS, "kubectl"], "sealed-node and kms-unavailable on Kubern
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
     expect(textOf(carried.ended, "kms.restart[0].budget")).toContain("forbids the eviction (ready pods: 1, needed: 2)");
     expect(stepsOf(carried.ended)).toMatchObject({ "kms.restart[0].evict": "skipped", "kms.restart[0].again": "done" });
-    expect(await readReplaced(world, before)).toEqual(sealed);
-    for (const node of world.cluster.nodes) expect(await isSealed(world, node)).toBe(false);
-    await endDrill(world, carried, {
+    expect(await readReplaced(fixture, before)).toEqual(sealed);
+    for (const node of fixture.cluster.nodes) expect(await isSealed(fixture, node)).toBe(false);
+    await endDrill(fixture, carried, {
       name: "sealed-node-budget-forbids",
       fault: "two of three nodes sealed by a call",
       cluster: CLUSTER,
@@ -113,14 +113,14 @@ describeOnBoth([...NEEDS, "kubectl"], "sealed-node and kms-unavailable on Kubern
 
   it("with the key disabled: shows the refusal from the pod's log, and restarts nothing", async () => {
     await using kms = await startKms(product);
-    await using world = await startKubernetesDrill(unsealedBy(kms));
-    const [node] = await standbysOf(world.cluster);
-    const before = await readUids(world);
+    await using fixture = await startKubernetesDrill(unsealedBy(kms));
+    const [node] = await standbysOf(fixture.cluster);
+    const before = await readUids(fixture);
     await disableTransitKey(kms, "prod");
-    await crash(world, node);
+    await crash(fixture, node);
 
     const carried = await carryOut(
-      world,
+      fixture,
       { alert: "VaultKmsUnavailable" },
       {
         state: answeredBy("alice", "disabled"),
@@ -132,9 +132,9 @@ describeOnBoth([...NEEDS, "kubectl"], "sealed-node and kms-unavailable on Kubern
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved", gates: [] });
     expect(textOf(carried.ended, "logs[0].log")).toContain("disallowed by policy");
     expect(carried.ended.run.results["restarters"]).toMatchObject({ liveness_probe: false });
-    expect(await readReplaced(world, before)).toEqual([]);
-    expect(await isSealed(world, node)).toBe(false);
-    await endDrill(world, carried, {
+    expect(await readReplaced(fixture, before)).toEqual([]);
+    expect(await isSealed(fixture, node)).toBe(false);
+    await endDrill(fixture, carried, {
       name: "kms-unavailable-crashed-pod",
       fault: "the key is disabled, and a standby's container starts again",
       cluster: CLUSTER,
@@ -149,7 +149,7 @@ function unsealedBy(kms: OpenBaoCluster) {
 }
 
 /** On Vault only the leader can be sealed by a call. */
-async function sealLeader({ cluster, pods }: KubernetesDrillWorld): Promise<OpenBaoNode> {
+async function sealLeader({ cluster, pods }: KubernetesDrillFixture): Promise<OpenBaoNode> {
   const leader = await cluster.activeNode();
   await leader.seal();
   await pods.waitForPod(leader.name, (pod) => !isReady(pod));
@@ -157,15 +157,15 @@ async function sealLeader({ cluster, pods }: KubernetesDrillWorld): Promise<Open
 }
 
 /** Kills the server, and waits until its container runs again, sealed. */
-async function crash({ cluster, pods }: KubernetesDrillWorld, node: OpenBaoNode): Promise<void> {
+async function crash({ cluster, pods }: KubernetesDrillFixture, node: OpenBaoNode): Promise<void> {
   await node.kill();
   await pods.waitForPod(node.name, ({ metadata }) => metadata.labels?.[`${cluster.product}-sealed`] === "true");
 }
 
-async function readUids({ pods }: KubernetesDrillWorld): Promise<readonly string[]> {
+async function readUids({ pods }: KubernetesDrillFixture): Promise<readonly string[]> {
   return (await pods.read()).pods.map(({ metadata }) => metadata.uid);
 }
 
-async function readReplaced({ pods }: KubernetesDrillWorld, uids: readonly string[]): Promise<readonly string[]> {
+async function readReplaced({ pods }: KubernetesDrillFixture, uids: readonly string[]): Promise<readonly string[]> {
   return (await pods.read()).pods.flatMap(({ metadata: { name, uid } }) => (uids.includes(uid) ? [] : [name])).sort();
 }

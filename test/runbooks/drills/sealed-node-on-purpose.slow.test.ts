@@ -5,19 +5,19 @@ import { describeOnBoth } from "../../support/real.ts";
 import { holds } from "../../support/slack-hands.ts";
 import { PEOPLE } from "../../support/slack-people.ts";
 import { answeredBy, carryOut, doneBy, skippedBy } from "./carry-out.ts";
-import { startDrill } from "./drill-world.ts";
+import { startDrill } from "./drill-fixture.ts";
 import { endDrill } from "./record.ts";
 import { closedByHand, sealedByTwo } from "./sealed-by-two.ts";
 import { stepsOf, allTextOf } from "./seen.ts";
 
 describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster during an emergency", (product) => {
   it("sealed on purpose: it stops at once and names who did it, while the emergency is open and after it ended", async () => {
-    await using world = await startDrill({ product, nodes: 3, seal: { type: "shamir", shares: 3, threshold: 2 } });
-    const { cluster } = world;
+    await using fixture = await startDrill({ product, nodes: 3, seal: { type: "shamir", shares: 3, threshold: 2 } });
+    const { cluster } = fixture;
     const stopped: string[] = [];
 
     const emergency = await carryOut(
-      world,
+      fixture,
       { command: "runbook emergency-seal prod", by: "erin" },
       {
         measure: answeredBy("erin", "seal everything"),
@@ -26,13 +26,13 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster d
         seal_all: sealedByTwo,
         stop_open: closedByHand,
         "rounds[0].guard": async (moment) => {
-          const { ended } = await carryOut(world, { command: "runbook sealed-node prod vault-1" }, {});
+          const { ended } = await carryOut(fixture, { command: "runbook sealed-node prod vault-1" }, {});
           stopped.push(allTextOf(ended));
           await skippedBy("erin", "the watch goes on elsewhere")(moment);
         },
       },
     );
-    const carried = await carryOut(world, { command: "runbook sealed-node prod vault-1" }, {});
+    const carried = await carryOut(fixture, { command: "runbook sealed-node prod vault-1" }, {});
 
     expect(emergency.ended.run).toMatchObject({ result: "resolved" });
     expect(stopped.join()).toContain("Sealed on purpose by erin at");
@@ -45,23 +45,23 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster d
         sealed: true,
         progress: 0,
       });
-    await world.slack.waitForMessage((message) =>
+    await fixture.slack.waitForMessage((message) =>
       holds(message, "Emergency seal (prod)", "Sealed by erin at", "Reopen…"),
     );
-    await world.scrape();
-    await world.alert("firing", { alertname: "VaultClusterSealed", runbook: "no-leader" });
-    const card = await world.slack.waitForMessage((message) => holds(message, "VaultClusterSealed", "Reopen…"));
+    await fixture.scrape();
+    await fixture.alert("firing", { alertname: "VaultClusterSealed", runbook: "no-leader" });
+    const card = await fixture.slack.waitForMessage((message) => holds(message, "VaultClusterSealed", "Reopen…"));
     expect(holds(card, "Leader loss")).toBe(false);
-    await world.slack.as(PEOPLE.alice).click(card.ts, ACTIONS.openRunbookForm);
+    await fixture.slack.as(PEOPLE.alice).click(card.ts, ACTIONS.openRunbookForm);
     const form = await waitFor("the start form", async () =>
-      world.slack.views(PEOPLE.alice).find(({ view }) => JSON.stringify(view).includes(VIEWS.startRun)),
+      fixture.slack.views(PEOPLE.alice).find(({ view }) => JSON.stringify(view).includes(VIEWS.startRun)),
     );
-    await world.slack.as(PEOPLE.alice).submit(form.id, {});
+    await fixture.slack.as(PEOPLE.alice).submit(form.id, {});
     await waitFor(
       "the reopening",
-      async () => (await world.app.core.runs.list({ runbook: "reopen-after-seal", limit: 1 }))[0],
+      async () => (await fixture.app.core.runs.list({ runbook: "reopen-after-seal", limit: 1 }))[0],
     );
-    await endDrill(world, carried, {
+    await endDrill(fixture, carried, {
       name: "sealed-node-on-purpose",
       fault: "all nodes were sealed by a run of emergency-seal",
       cluster: "3 nodes, Shamir 2 of 3",

@@ -5,7 +5,7 @@ import type { OpenBaoNode } from "../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { carryOut } from "./carry-out.ts";
-import { startDrill } from "./drill-world.ts";
+import { startDrill } from "./drill-fixture.ts";
 import { endDrill } from "./record.ts";
 import { standbysOf, stepsOf, allTextOf } from "./seen.ts";
 
@@ -21,15 +21,15 @@ async function forgetPeers({ directory }: OpenBaoNode): Promise<void> {
 
 describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real node that must not be unsealed", (product) => {
   it("without its data: it says that the volume is wrong, and initialises nothing", async () => {
-    await using world = await startDrill({ product, ...SHAMIR });
-    const { cluster } = world;
+    await using fixture = await startDrill({ product, ...SHAMIR });
+    const { cluster } = fixture;
     const [node] = await standbysOf(cluster);
     await node.kill();
     await node.removeData();
     await forgetPeers(node);
     await node.start();
 
-    const carried = await carryOut(world, { command: `runbook sealed-node prod ${node.name}` }, {});
+    const carried = await carryOut(fixture, { command: `runbook sealed-node prod ${node.name}` }, {});
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "stopped" });
     expect(allTextOf(carried.ended)).toContain(`\`${node.name}\` is empty, not sealed`);
@@ -38,7 +38,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real node that
       statusCode: 501,
       body: { initialized: false },
     });
-    await endDrill(world, carried, {
+    await endDrill(fixture, carried, {
       name: "sealed-node-uninitialised",
       fault: "a node started with an empty data directory and found none of its peers",
       cluster: CLUSTER,
@@ -48,15 +48,15 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real node that
   }, 120_000);
 
   it("removed from raft and started again: OpenBao calls it sealed, raft does not list it, and nobody is asked for a share", async () => {
-    await using world = await startDrill({ product, ...SHAMIR });
-    const { cluster } = world;
+    await using fixture = await startDrill({ product, ...SHAMIR });
+    const { cluster } = fixture;
     const [node] = await standbysOf(cluster);
     const leader = await cluster.activeNode();
     await cluster.call(leader, "POST", "sys/storage/raft/remove-peer", { server_id: node.name });
     await node.kill();
     await node.start();
 
-    const carried = await carryOut(world, { alert: "VaultNodeSealed", labels: { vault_node: node.name } }, {});
+    const carried = await carryOut(fixture, { alert: "VaultNodeSealed", labels: { vault_node: node.name } }, {});
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "stopped" });
     expect(allTextOf(carried.ended)).toContain(`\`${node.name}\` was removed from raft`);
@@ -65,7 +65,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real node that
     expect(body).toMatchObject({ sealed: true, progress: 0, initialized: true });
     const raft = await cluster.call(leader, "GET", "sys/storage/raft/configuration");
     expect(JSON.stringify(raft.body)).not.toContain(`"${node.name}"`);
-    await endDrill(world, carried, {
+    await endDrill(fixture, carried, {
       name: "sealed-node-removed",
       fault: "a standby was removed from raft and its process started again with its old data",
       cluster: CLUSTER,
@@ -77,17 +77,17 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real node that
   // Vault seals a node that was removed.
   if (product === "openbao") {
     it("removed from raft and still unsealed: the run stops, and says to stop the node", async () => {
-      await using world = await startDrill({ product, ...SHAMIR });
-      const { cluster } = world;
+      await using fixture = await startDrill({ product, ...SHAMIR });
+      const { cluster } = fixture;
       const [node] = await standbysOf(cluster);
       await cluster.call(await cluster.activeNode(), "POST", "sys/storage/raft/remove-peer", { server_id: node.name });
 
-      const carried = await carryOut(world, { command: `runbook sealed-node prod ${node.name}` }, {});
+      const carried = await carryOut(fixture, { command: `runbook sealed-node prod ${node.name}` }, {});
 
       expect(carried.ended.run).toMatchObject({ status: "finished", result: "stopped" });
       expect(allTextOf(carried.ended)).toContain("serves old secrets. Stop it now.");
       expect((await cluster.call(node, "GET", "sys/seal-status", undefined, "")).body).toMatchObject({ sealed: false });
-      await endDrill(world, carried, {
+      await endDrill(fixture, carried, {
         name: "sealed-node-removed-unsealed",
         fault: "a standby was removed from raft while it ran",
         cluster: CLUSTER,
@@ -98,14 +98,14 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real node that
   }
 
   it("that hangs or does not run: nobody says that it is sealed, and nobody calls it lost", async () => {
-    await using world = await startDrill({ product, ...SHAMIR });
-    const { cluster } = world;
+    await using fixture = await startDrill({ product, ...SHAMIR });
+    const { cluster } = fixture;
     const [hanging, killed] = await standbysOf(cluster);
     hanging.suspend();
-    const first = await carryOut(world, { command: `runbook sealed-node prod ${hanging.name}` }, {});
+    const first = await carryOut(fixture, { command: `runbook sealed-node prod ${hanging.name}` }, {});
     hanging.resume();
     await killed.kill();
-    const second = await carryOut(world, { command: `runbook sealed-node prod ${killed.name}` }, {});
+    const second = await carryOut(fixture, { command: `runbook sealed-node prod ${killed.name}` }, {});
 
     for (const { ended } of [first, second]) {
       expect(ended.run).toMatchObject({ status: "finished", result: "stopped" });
@@ -115,14 +115,14 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real node that
     await waitFor("the node that hung, unsealed as it was", async () =>
       (await cluster.call(hanging, "GET", "sys/health", undefined, "")).statusCode === 429 ? true : undefined,
     );
-    await endDrill(world, first, {
+    await endDrill(fixture, first, {
       name: "sealed-node-hangs",
       fault: "a standby hangs (SIGSTOP)",
       cluster: CLUSTER,
       begun: "command",
       verified: "sys/health of the node says unsealed, 429, as soon as it goes on",
     });
-    await endDrill(world, second, {
+    await endDrill(fixture, second, {
       name: "sealed-node-killed",
       fault: "a standby's process is killed",
       cluster: CLUSTER,

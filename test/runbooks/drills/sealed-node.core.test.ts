@@ -4,14 +4,14 @@ import type { LoadedRun } from "../../../src/runs/runner/ports.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { begin } from "../../support/slack-hands.ts";
 import { carryOut, mended, playOut, seeRun, type StepHandler } from "./carry-out.ts";
-import { startDrill, type DrillWorld } from "./drill-world.ts";
+import { startDrill, type DrillFixture } from "./drill-fixture.ts";
 import { endDrill } from "./record.ts";
 import { standbysOf, stepsOf } from "./seen.ts";
 
 const SHAMIR = { nodes: 3, seal: { type: "shamir", shares: 3, threshold: 2 } } as const;
 
 /** Which node the holders of shares stand at, in a round of the loop. */
-function nodeAt({ cluster }: DrillWorld, { run }: LoadedRun): OpenBaoNode {
+function nodeAt({ cluster }: DrillFixture, { run }: LoadedRun): OpenBaoNode {
   const step = run.status === "open" && "step" in run.phase ? run.phase.step : "";
   const round = Number(/\[(?<round>\d+)\]/u.exec(step)?.groups?.["round"]);
   const block = run.blocks["each"];
@@ -20,32 +20,32 @@ function nodeAt({ cluster }: DrillWorld, { run }: LoadedRun): OpenBaoNode {
 }
 
 /** Enough holders enter their shares at the node of this round. */
-const holdersCome: StepHandler = async ({ world, loaded }) => await nodeAt(world, loaded).unseal();
+const holdersCome: StepHandler = async ({ fixture, loaded }) => await nodeAt(fixture, loaded).unseal();
 
 /** One holder has entered a share and somebody starts over; the run must show both, and the sign of the attempt. */
-const somebodyStartsOver: StepHandler = async ({ world, loaded }) => {
-  const node = nodeAt(world, loaded);
+const somebodyStartsOver: StepHandler = async ({ fixture, loaded }) => {
+  const node = nodeAt(fixture, loaded);
   const runId = loaded.run.id;
   const shows = (text: string) => (seen: LoadedRun) =>
     seen.run.status === "open" && seen.run.phase.name === "manual" && seen.run.phase.progress?.includes(text) === true;
-  const [first = ""] = world.cluster.unsealKeys;
+  const [first = ""] = fixture.cluster.unsealKeys;
   await node.unsealWith(first);
-  await seeRun(world, runId, "shows one share and its attempt", shows("Unseal progress 1/2, attempt "));
-  await world.cluster.call(node, "PUT", "sys/unseal", { reset: true }, "");
-  await seeRun(world, runId, "shows that the share is gone", shows("Unseal progress 0/2"));
+  await seeRun(fixture, runId, "shows one share and its attempt", shows("Unseal progress 1/2, attempt "));
+  await fixture.cluster.call(node, "PUT", "sys/unseal", { reset: true }, "");
+  await seeRun(fixture, runId, "shows that the share is gone", shows("Unseal progress 0/2"));
   await node.unseal();
 };
 
 describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster with a Shamir seal", (product) => {
   it("with one of three sealed: the holders enter their shares at the node, it is followed until it has caught up, and a second seal right after is a new run", async () => {
-    await using world = await startDrill({ product, ...SHAMIR });
-    const { cluster, app } = world;
+    await using fixture = await startDrill({ product, ...SHAMIR });
+    const { cluster, app } = fixture;
     const [sealed] = await standbysOf(cluster);
     const labels = { vault_node: sealed.name };
     await sealed.seal();
 
     const carried = await carryOut(
-      world,
+      fixture,
       { alert: "VaultNodeSealed", labels },
       { "each.key_shares": mended(async () => await sealed.unseal()) },
     );
@@ -54,7 +54,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster w
     expect(stepsOf(carried.ended)).toMatchObject({ membership: "done", caught_up: "done", kms: "skipped" });
     const { body } = await cluster.call(sealed, "GET", "sys/seal-status");
     expect(body).toMatchObject({ sealed: false });
-    await endDrill(world, carried, {
+    await endDrill(fixture, carried, {
       name: "sealed-node-one-of-three-shamir",
       fault: "one standby sealed",
       cluster: "3 nodes, Shamir 2 of 3",
@@ -62,16 +62,16 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster w
       verified: "the node's own sys/seal-status says unsealed",
     });
 
-    await world.alert("resolved", { alertname: "VaultNodeSealed", ...labels });
+    await fixture.alert("resolved", { alertname: "VaultNodeSealed", ...labels });
     await sealed.seal();
-    const again = await begin(world, { alert: "VaultNodeSealed", labels });
-    const second = await playOut(world, again, { "each.key_shares": mended(async () => await sealed.unseal()) });
+    const again = await begin(fixture, { alert: "VaultNodeSealed", labels });
+    const second = await playOut(fixture, again, { "each.key_shares": mended(async () => await sealed.unseal()) });
 
     expect(again).not.toBe(carried.ended.run.id);
     expect(second.ended.run).toMatchObject({ status: "finished", result: "resolved" });
     expect((await app.core.runs.get(carried.ended.run.id))?.run).toMatchObject({ status: "finished" });
     expect((await cluster.call(sealed, "GET", "sys/seal-status")).body).toMatchObject({ sealed: false });
-    await endDrill(world, second, {
+    await endDrill(fixture, second, {
       name: "sealed-node-again-right-after",
       fault: "the standby is sealed again as soon as the run before was resolved",
       cluster: "3 nodes, Shamir 2 of 3",
@@ -83,13 +83,13 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster w
 
 describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster with a Shamir seal", (product) => {
   it("with all three sealed: node by node in one run, a reset of the shares is shown, and a leader comes with the second", async () => {
-    await using world = await startDrill({ product, ...SHAMIR });
-    const { cluster } = world;
+    await using fixture = await startDrill({ product, ...SHAMIR });
+    const { cluster } = fixture;
     const [first, second] = await standbysOf(cluster);
     for (const node of [first, second, await cluster.activeNode()]) await node.seal();
 
     const carried = await carryOut(
-      world,
+      fixture,
       { command: `runbook sealed-node prod ${first.name}` },
       {
         "each[0].key_shares": somebodyStartsOver,
@@ -108,7 +108,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "sealed-node on a real cluster w
       expect((await cluster.call(node, "GET", "sys/health")).body).toMatchObject({ sealed: false });
     const peers = await cluster.call(await cluster.activeNode(), "GET", "sys/storage/raft/autopilot/state");
     expect(peers.body).toMatchObject({ data: { healthy: true } });
-    await endDrill(world, carried, {
+    await endDrill(fixture, carried, {
       name: "sealed-node-all-three-shamir",
       fault: "all nodes sealed; in the middle somebody resets the unseal",
       cluster: "3 nodes, Shamir 2 of 3",

@@ -4,7 +4,7 @@ import { textsOf } from "../../../src/runbook-test/evaluate.ts";
 import { hasResult } from "../../../src/runs/engine/view.ts";
 import type { LoadedRun } from "../../../src/runs/runner/ports.ts";
 import { startRequestLoop, type RunningLoop } from "../../support/request-loop.ts";
-import type { DrillWorld } from "./drill-world.ts";
+import type { DrillFixture } from "./drill-fixture.ts";
 
 /** Keeps four writers below 200 requests a second. Without it they reach 1000, which `vault.latency` calls a flood. */
 const WRITER_PAUSE_MS = 20;
@@ -63,7 +63,7 @@ export async function leasesOf(cluster: OpenBaoCluster, node: OpenBaoNode): Prom
 }
 
 /** Everything that the run showed people, from what was stored of it. */
-export async function saidBy({ app }: DrillWorld, { run }: LoadedRun): Promise<string> {
+export async function saidBy({ app }: DrillFixture, { run }: LoadedRun): Promise<string> {
   const stored = await app.core.store.runs.read(run.id);
   return stored.flatMap(({ event }) => textsOf(event)).join("\n");
 }

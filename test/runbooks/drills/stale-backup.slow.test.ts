@@ -8,7 +8,7 @@ import { requireBinary } from "../../support/binaries.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { confirmWork } from "../../support/slack-hands.ts";
 import { carryOut, doneBy } from "./carry-out.ts";
-import { startDrill } from "./drill-world.ts";
+import { startDrill } from "./drill-fixture.ts";
 import { endDrill } from "./record.ts";
 
 jest.setTimeout(240_000);
@@ -17,8 +17,8 @@ const TWO_DAYS_AGO = -2 * 86_400;
 
 describeOnBoth(["vault", "openbao", "openssl"], "stale-backup on a real cluster", (product) => {
   it("with a job that has not run for two days: a human makes a backup with the server's own program, and its archive is whole", async () => {
-    await using world = await startDrill({ product, nodes: 3 });
-    const { cluster, directory } = world;
+    await using fixture = await startDrill({ product, nodes: 3 });
+    const { cluster, directory } = fixture;
     const backups = join(directory, "backups");
     const old = join(backups, "old.snap");
     await writeFile(old, "what the job left");
@@ -26,11 +26,11 @@ describeOnBoth(["vault", "openbao", "openssl"], "stale-backup on a real cluster"
     await utimes(old, then, then);
 
     const carried = await carryOut(
-      world,
+      fixture,
       { alert: "VaultBackupStale", labels: { destination: "local", severity: "warning" } },
       {
         why: doneBy("alice"),
-        again: async ({ world: here, loaded }) => {
+        again: async ({ fixture: here, loaded }) => {
           const { address } = await cluster.activeNode();
           await promisify(execFile)(
             requireBinary(product),
@@ -46,7 +46,7 @@ describeOnBoth(["vault", "openbao", "openssl"], "stale-backup on a real cluster"
     expect((await readdir(backups)).sort()).toEqual(["new.snap", "old.snap"]);
     const { stdout } = await promisify(execFile)("tar", ["-tzf", join(backups, "new.snap")]);
     expect(stdout.trim().split("\n").at(-1)).toBe("SHA256SUMS.sealed");
-    await endDrill(world, carried, {
+    await endDrill(fixture, carried, {
       name: "stale-backup-job-did-not-run",
       fault: "the newest backup is two days old",
       cluster: "3 nodes, Shamir 2 of 3",

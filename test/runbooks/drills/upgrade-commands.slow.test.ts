@@ -6,7 +6,7 @@ import { runLine, type Account } from "../../acceptance/quick-start-shell.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { answeredBy, carryOut, doneBy, type Moment } from "./carry-out.ts";
-import { startDrill } from "./drill-world.ts";
+import { startDrill } from "./drill-fixture.ts";
 import { reconfigureFromInit } from "./from-init.ts";
 import { commandsOf } from "./operator-shell.ts";
 import { joined, versionsOf } from "./rollback-hands.ts";
@@ -26,12 +26,12 @@ describeOnBoth(
 
     it("stop no node without the right binary, and reach the end with it", async () => {
       const [previous, next] = [requireBinary(`${product}-previous`), requireBinary(product)];
-      await using world = await startDrill(
+      await using fixture = await startDrill(
         { product, nodes: 3, seal: { type: "shamir", shares: 3, threshold: 2 }, binary: previous },
         OFFERED,
       );
-      const { cluster } = world;
-      const account = await reconfigureFromInit(world);
+      const { cluster } = fixture;
+      const account = await reconfigureFromInit(fixture);
       const paste = async (moment: Moment, node: OpenBaoNode, right: string, wrong?: string): Promise<void> => {
         for (const binary of wrong === undefined ? [] : [undefined, wrong])
           expect((await effectsOf(moment, account, binary)).filter((effect) => effect !== "start")).toEqual([]);
@@ -49,7 +49,7 @@ describeOnBoth(
       await startedNew(product, standby, []);
       await standby.unseal();
       const rollback = await carryOut(
-        world,
+        fixture,
         { command: `runbook rollback-upgrade prod ${leader.name} version=${OLD} snapshot=unused.snap` },
         {
           "standbys.replace": async (moment) => {
@@ -62,7 +62,7 @@ describeOnBoth(
       expect([rollback.ended.run, await versionsOf(cluster)]).toMatchObject([{ result: "resolved" }, [OLD, OLD, OLD]]);
 
       const upgrade = await carryOut(
-        world,
+        fixture,
         { command: `runbook upgrade prod version=${NEW} stable=1s` },
         {
           own_snapshot: answeredBy("alice", "yes"),
@@ -85,7 +85,7 @@ describeOnBoth(
 
 /** Pastes all of a task's commands into a shell whose directory has this binary, or none. */
 async function effectsOf(moment: Moment, account: Account, binary: string | undefined): Promise<readonly string[]> {
-  const { directory, cluster } = moment.world;
+  const { directory, cluster } = moment.fixture;
   const cwd = join(directory, "host");
   await rm(cwd, { recursive: true, force: true });
   await mkdir(cwd);

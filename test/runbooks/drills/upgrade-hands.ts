@@ -3,7 +3,7 @@ import { oneLine, textsOf } from "../../../src/runbook-test/evaluate.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import type { PersonName } from "../../support/slack-people.ts";
 import { approvedBy, doneBy, type CarriedOut, type Moment, type StepHandler, type Script } from "./carry-out.ts";
-import type { DrillWorld } from "./drill-world.ts";
+import type { DrillFixture } from "./drill-fixture.ts";
 
 /** The two versions of the drills. */
 export const VERSIONS = { vault: { OLD: "1.19.0", NEW: "1.21.4" }, openbao: { OLD: "2.6.2", NEW: "2.7.2" } } as const;
@@ -17,13 +17,13 @@ export function preparedBy(person: PersonName): Script {
 }
 
 /** The node whose turn the run says it is. */
-export function turnOf({ world, loaded: { run } }: Moment): OpenBaoNode {
+export function turnOf({ fixture, loaded: { run } }: Moment): OpenBaoNode {
   if (run.status !== "open" || !("step" in run.phase)) throw new Error("the run stands at no step");
   const round = run.phase.step.replace(/[.]\w+$/u, "");
   const found = run.results[`${round}.order`]?.["next"];
   if (typeof found !== "string")
     throw new Error(`${round}.order named no node: ${Object.keys(run.results).join(", ")}`);
-  return world.cluster.node(found);
+  return fixture.cluster.node(found);
 }
 
 /** The node of this iteration is stopped, gets the new binary, and is started; each is recorded. */
@@ -31,7 +31,7 @@ export function upgraded(noted: string[]): StepHandler {
   return async (moment) => {
     const node = turnOf(moment);
     await node.kill("SIGTERM");
-    await startedNew(moment.world.cluster.product, node, noted);
+    await startedNew(moment.fixture.cluster.product, node, noted);
   };
 }
 
@@ -46,7 +46,7 @@ export async function startedNew(product: ServerProduct, node: OpenBaoNode, note
 export const unsealed: StepHandler = async (moment) => await turnOf(moment).unseal();
 
 /** Everything that people read of a run, in order, with white space joined. */
-export async function saidIn(world: DrillWorld, { ended }: CarriedOut): Promise<string> {
-  const stored = await world.app.core.store.runs.read(ended.run.id);
+export async function saidIn(fixture: DrillFixture, { ended }: CarriedOut): Promise<string> {
+  const stored = await fixture.app.core.store.runs.read(ended.run.id);
   return stored.flatMap(({ event }) => textsOf(event).map(oneLine)).join("\n");
 }

@@ -5,7 +5,7 @@ import { requireBinary } from "../../support/binaries.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
 import { answeredBy, carryOut, doneBy } from "./carry-out.ts";
-import { startDrill, type DrillOptions } from "./drill-world.ts";
+import { startDrill, type DrillOptions } from "./drill-fixture.ts";
 import { preparedBy, saidIn, startedNew, turnOf, unsealed, upgraded, VERSIONS } from "./upgrade-hands.ts";
 
 jest.setTimeout(400_000);
@@ -33,11 +33,11 @@ describeOnBoth(
   "a team's upgrade of a real cluster with LDAP",
   (product) => {
     it("stops at the team's condition, and in the end names the mounts that the new version did not load", async () => {
-      await using world = await startDrill(
+      await using fixture = await startDrill(
         { product, nodes: 3, multiplier: 5, binary: requireBinary(`${product}-previous`) },
         ADAPTED,
       );
-      const { cluster } = world;
+      const { cluster } = fixture;
       const leader = await cluster.activeNode();
       const MOUNTS = {
         "auth/staff": "ldap",
@@ -57,7 +57,7 @@ describeOnBoth(
       };
       const standby = cluster.nodes.find(({ name }) => name !== leader.name);
 
-      const stopped = await carryOut(world, start("one"), {
+      const stopped = await carryOut(fixture, start("one"), {
         ...prepared,
         "rolling.acme_drain": async () => await standby?.seal(),
       });
@@ -65,7 +65,7 @@ describeOnBoth(
       await standby?.unseal();
       await waitUntilSettled(cluster);
 
-      const carried = await carryOut(world, start("two"), {
+      const carried = await carryOut(fixture, start("two"), {
         ...prepared,
         "rolling.acme_drain": doneBy("alice"),
         "rolling.swap": upgraded([]),
@@ -74,7 +74,7 @@ describeOnBoth(
         "rolling.swap_leader": async (moment) => await startedNew(product, turnOf(moment), []),
       });
 
-      const said = await saidIn(world, carried);
+      const said = await saidIn(fixture, carried);
       expect(said).toContain(`then: halt ${leader.name}`);
       expect(said).toContain("Key holders: dana, erin.");
       const failed = product === "openbao" ? ["auth/staff/", "dir/"] : [];

@@ -9,7 +9,7 @@ import { describeWith, describeOnBoth } from "../../support/real.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
 import { approvedBy, carryOut, inTurn, mended, seeRun, skippedBy, triedAgainBy } from "./carry-out.ts";
 import type { CarriedOut, Moment, StepHandler, Script } from "./carry-out.ts";
-import type { KubernetesDrillWorld } from "./on-kubernetes.ts";
+import type { KubernetesDrillFixture } from "./on-kubernetes.ts";
 import { endDrill } from "./record.ts";
 import { versionsOf } from "./rollback-hands.ts";
 import { preparedBy, saidIn, turnOf, unsealed, VERSIONS } from "./upgrade-hands.ts";
@@ -26,16 +26,16 @@ describeOnBoth(NEEDS, "upgrade on Kubernetes", (product) => {
   const { OLD, NEW } = VERSIONS[product];
 
   it("pauses the rolling update, evicts each pod once and the leader's last, and resumes it", async () => {
-    await using world = await startOldPods(product, { pods: { strategy: "RollingUpdate" } });
-    const leader = await world.cluster.activeNode();
+    await using fixture = await startOldPods(product, { pods: { strategy: "RollingUpdate" } });
+    const leader = await fixture.cluster.activeNode();
 
-    const carried = await upgrade(world, { pause: approvedBy("bob"), resume: approvedBy("bob") });
+    const carried = await upgrade(fixture, { pause: approvedBy("bob"), resume: approvedBy("bob") });
 
-    await expectUpgraded(world, carried);
-    expect((await evictedIn(world, carried)).at(-1)).toBe(leader.name);
-    expect(await countEvictions(world)).toBe(3);
-    expect((await world.pods.read()).set.spec.updateStrategy?.type).toBe("RollingUpdate");
-    await endDrill(world, carried, {
+    await expectUpgraded(fixture, carried);
+    expect((await evictedIn(fixture, carried)).at(-1)).toBe(leader.name);
+    expect(await countEvictions(fixture)).toBe(3);
+    expect((await fixture.pods.read()).set.spec.updateStrategy?.type).toBe("RollingUpdate");
+    await endDrill(fixture, carried, {
       name: "upgrade-on-kubernetes",
       fault: `an upgrade from ${OLD}, of a StatefulSet with the strategy RollingUpdate`,
       cluster: SEALS[product].cluster,
@@ -47,13 +47,13 @@ describeOnBoth(NEEDS, "upgrade on Kubernetes", (product) => {
 
 describeWith(needsOf("vault"), "Vault: upgrade on Kubernetes", () => {
   it("stops, and evicts nothing, when somebody else makes the pod anew while its gate is open", async () => {
-    await using world = await startOldPods("vault");
+    await using fixture = await startOldPods("vault");
     const overtaken: StepHandler = async (moment) => {
-      await recreatePod(world, turnOf(moment));
+      await recreatePod(fixture, turnOf(moment));
       await approvedBy("bob")(moment);
     };
 
-    const carried = await upgrade(world, {
+    const carried = await upgrade(fixture, {
       "rolling.restart": inTurn(overtaken, skippedBy("alice", "it is refused")),
     });
 
@@ -61,9 +61,9 @@ describeWith(needsOf("vault"), "Vault: upgrade on Kubernetes", () => {
       result: "stopped",
       text: expect.stringContaining("Do not restart it again"),
     });
-    expect(await saidIn(world, carried)).toContain("was replaced since this run checked it, and not by this run");
-    expect(await countEvictions(world)).toBe(0);
-    await endDrill(world, carried, {
+    expect(await saidIn(fixture, carried)).toContain("was replaced since this run checked it, and not by this run");
+    expect(await countEvictions(fixture)).toBe(0);
+    await endDrill(fixture, carried, {
       name: "upgrade-pod-recreated",
       fault: "somebody else deleted the first standby's pod while the gate of its eviction was open",
       cluster: SEALS.vault.cluster,
@@ -73,11 +73,11 @@ describeWith(needsOf("vault"), "Vault: upgrade on Kubernetes", () => {
   });
 
   it("outlasts an API server that crashes during one eviction, and is away for a minute before the next", async () => {
-    await using world = await startOldPods("vault");
-    const { api, cluster } = world;
+    await using fixture = await startOldPods("vault");
+    const { api, cluster } = fixture;
     const seen = { evictions: 0, killedAt: 0 };
     const crash = async (): Promise<void> => {
-      seen.evictions += await countEvictions(world);
+      seen.evictions += await countEvictions(fixture);
       await api.kill();
       seen.killedAt = Date.now();
     };
@@ -92,9 +92,9 @@ describeWith(needsOf("vault"), "Vault: upgrade on Kubernetes", () => {
       await triedAgainBy("alice")(moment);
     };
 
-    const carried = await upgrade(world, {
+    const carried = await upgrade(fixture, {
       "rolling[0].restart": async (moment) => {
-        await approveEviction(world, moment);
+        await approveEviction(fixture, moment);
         await crash();
         await api.start();
       },
@@ -105,9 +105,9 @@ describeWith(needsOf("vault"), "Vault: upgrade on Kubernetes", () => {
       ),
     });
 
-    await expectUpgraded(world, carried);
-    expect(seen.evictions + (await countEvictions(world))).toBe(3);
-    await endDrill(world, carried, {
+    await expectUpgraded(fixture, carried);
+    expect(seen.evictions + (await countEvictions(fixture))).toBe(3);
+    await endDrill(fixture, carried, {
       name: "upgrade-api-server-away",
       fault: "the API server crashed during the first eviction, and was away for a minute when the second was approved",
       cluster: SEALS.vault.cluster,
@@ -125,13 +125,13 @@ describeWith([...needsOf("openbao"), "postgresql"], "OpenBao: upgrade on Kuberne
     await writeFile(password.file, ROLE.password);
     const connection = { host: postgresql.host, port: postgresql.port, database: await postgresql.createDatabase() };
     const postgres = { ...connection, user: ROLE.user, password, tls: { mode: "disable" } };
-    await using world = await startOldPods("openbao", { config: () => ({ store: { postgres } }) });
-    await using doomed = await serveProcess(world.configFile, world.env);
+    await using fixture = await startOldPods("openbao", { config: () => ({ store: { postgres } }) });
+    await using doomed = await serveProcess(fixture.configFile, fixture.env);
 
-    const carried = await upgrade(world, {
+    const carried = await upgrade(fixture, {
       // The replica in this process restarts, so that the run is with the one that can be killed.
       "rolling[0].restart": async (moment) => {
-        const startAgain = await world.stopApp();
+        const startAgain = await fixture.stopApp();
         await waitFor("the other replica to carry the run", async () => {
           const rows = await postgresql.execute(connection.database, "SELECT text FROM sealwatch.events");
           return JSON.stringify(rows).includes(`:${doomed.pid}:`) ? true : undefined;
@@ -140,16 +140,16 @@ describeWith([...needsOf("openbao"), "postgresql"], "OpenBao: upgrade on Kuberne
         await approvedBy("bob")(moment);
       },
       "rolling[1].restart": async (moment) => {
-        await approveEviction(world, moment);
-        const { run } = await seeRun(world, moment.loaded.run.id, "is there", () => true);
+        await approveEviction(fixture, moment);
+        const { run } = await seeRun(fixture, moment.loaded.run.id, "is there", () => true);
         await doomed.kill("SIGKILL");
         expect(run).toMatchObject({ driver: expect.stringContaining(`:${doomed.pid}:`) });
       },
     });
 
-    await expectUpgraded(world, carried);
-    expect(await countEvictions(world)).toBe(3);
-    await endDrill(world, carried, {
+    await expectUpgraded(fixture, carried);
+    expect(await countEvictions(fixture)).toBe(3);
+    await endDrill(fixture, carried, {
       name: "upgrade-two-replicas",
       fault:
         "of two replicas of sealwatch on PostgreSQL, the one that carried the run was killed during the second eviction",
@@ -164,15 +164,15 @@ function needsOf(product: ServerProduct): readonly (typeof NEEDS)[number][] {
   return NEEDS.filter((tool) => !tool.startsWith(product === "vault" ? "openbao" : "vault"));
 }
 
-async function upgrade(world: KubernetesDrillWorld, handlers: Script): Promise<CarriedOut> {
-  const { product } = world.cluster;
+async function upgrade(fixture: KubernetesDrillFixture, handlers: Script): Promise<CarriedOut> {
+  const { product } = fixture.cluster;
   const { NEW } = VERSIONS[product];
   return await carryOut(
-    world,
+    fixture,
     { command: `runbook upgrade prod version=${NEW} snapshot=before-${NEW}.snap stable=1s` },
     {
       ...preparedBy("alice"),
-      image: mended(async () => await world.pods.setImage(newImageOf(product))),
+      image: mended(async () => await fixture.pods.setImage(newImageOf(product))),
       "rolling.restart": approvedBy("bob"),
       "rolling.unseal": unsealed,
       ...handlers,
@@ -181,23 +181,23 @@ async function upgrade(world: KubernetesDrillWorld, handlers: Script): Promise<C
 }
 
 /** Approves the gate, and returns as soon as the API server has taken the eviction. */
-async function approveEviction({ pods }: KubernetesDrillWorld, moment: Moment): Promise<void> {
+async function approveEviction({ pods }: KubernetesDrillFixture, moment: Moment): Promise<void> {
   const { name } = turnOf(moment);
   const { uid } = (await pods.waitForPod(name)).metadata;
   await approvedBy("bob")(moment);
   await pods.waitForPod(name, ({ metadata }) => metadata.deletionTimestamp !== undefined || metadata.uid !== uid);
 }
 
-async function expectUpgraded(world: KubernetesDrillWorld, carried: CarriedOut): Promise<void> {
-  const { NEW } = VERSIONS[world.cluster.product];
+async function expectUpgraded(fixture: KubernetesDrillFixture, carried: CarriedOut): Promise<void> {
+  const { NEW } = VERSIONS[fixture.cluster.product];
   expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
-  expect(await versionsOf(world.cluster)).toEqual([NEW, NEW, NEW]);
-  expect((await evictedIn(world, carried)).toSorted()).toEqual(["vault-0", "vault-1", "vault-2"]);
+  expect(await versionsOf(fixture.cluster)).toEqual([NEW, NEW, NEW]);
+  expect((await evictedIn(fixture, carried)).toSorted()).toEqual(["vault-0", "vault-1", "vault-2"]);
 }
 
 /** The nodes whose pods the run tried to evict, in order. */
-async function evictedIn(world: KubernetesDrillWorld, { ended }: CarriedOut): Promise<string[]> {
-  const stored = await world.app.core.store.runs.read(ended.run.id);
+async function evictedIn(fixture: KubernetesDrillFixture, { ended }: CarriedOut): Promise<string[]> {
+  const stored = await fixture.app.core.store.runs.read(ended.run.id);
   const calls = stored.flatMap(({ event }) => (event.type === "StepAttempted" ? [event.plan.call] : []));
   return calls.filter(({ name }) => name === "kubernetes.restart-pod").map((call) => call.with["node"] as string);
 }

@@ -6,7 +6,7 @@ import { describeWith } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
 import { joinAnew, restart, write } from "../../troubles/operator.ts";
 import { answeredBy, carryOut, skippedBy, type StepHandler, type Script } from "./carry-out.ts";
-import { startDrill } from "./drill-world.ts";
+import { startDrill } from "./drill-fixture.ts";
 import { endDrill } from "./record.ts";
 import { repairAuditTable } from "./recovery-mode.ts";
 import { standbysOf } from "./seen.ts";
@@ -17,7 +17,7 @@ jest.setTimeout(400_000);
 describeWith(["vault", "vault-previous"], "upgrade on HashiCorp Vault", () => {
   it("is refused while an audit file has an executable mode, and carried out when that is corrected", async () => {
     const binary = requireBinary("vault-previous");
-    await using world = await startDrill(
+    await using fixture = await startDrill(
       {
         nodes: 3,
         tls: false,
@@ -26,27 +26,27 @@ describeWith(["vault", "vault-previous"], "upgrade on HashiCorp Vault", () => {
       },
       OFFERED,
     );
-    const { cluster } = world;
+    const { cluster } = fixture;
     const version = await readVersion("vault");
     const command = `runbook upgrade prod version=${version} snapshot=before.snap stable=2s`;
     await makeExecutable(cluster, "file-b/");
 
-    const refused = await carryOut(world, { command }, {});
+    const refused = await carryOut(fixture, { command }, {});
 
     expect(refused.ended.run).toMatchObject({ status: "finished", result: "stopped" });
-    expect(await saidIn(world, refused)).toContain("the audit device file-b/ has an execute bit");
+    expect(await saidIn(fixture, refused)).toContain("the audit device file-b/ has an execute bit");
 
     await write(cluster, "sys/audit/file-c", {
       type: "file",
       options: { file_path: "audit-file-c.log", mode: "0600" },
     });
     await cluster.call(await cluster.activeNode(), "DELETE", "sys/audit/file-b");
-    const carried = await carryOut(world, { command }, rollingTo("vault"));
+    const carried = await carryOut(fixture, { command }, rollingTo("vault"));
 
     expect(carried.ended.run).toMatchObject({ status: "finished", result: "resolved" });
     for (const node of cluster.nodes)
       expect((await cluster.call(node, "GET", "sys/health")).body).toMatchObject({ version, sealed: false });
-    await endDrill(world, carried, {
+    await endDrill(fixture, carried, {
       name: "upgrade-audit-mode",
       fault: `an upgrade from ${await readVersion("vault-previous")}, refused at first for an audit file of mode 0755`,
       cluster: "3 nodes, Shamir 2 of 3",
@@ -57,7 +57,7 @@ describeWith(["vault", "vault-previous"], "upgrade on HashiCorp Vault", () => {
 
   it("shows the rollback when no new node can lead, and the recovery mode brings the data back", async () => {
     const binary = requireBinary("vault-previous");
-    await using world = await startDrill(
+    await using fixture = await startDrill(
       {
         nodes: 3,
         tls: false,
@@ -66,13 +66,13 @@ describeWith(["vault", "vault-previous"], "upgrade on HashiCorp Vault", () => {
       },
       OFFERED,
     );
-    const { cluster } = world;
+    const { cluster } = fixture;
     const [survivor] = await standbysOf(cluster);
     await write(cluster, "cubbyhole/kept", { word: "still here" });
     await storeExecutable(cluster, ["file-a/", "file-b/"]);
 
     const carried = await carryOut(
-      world,
+      fixture,
       { command: `runbook upgrade prod version=${await readVersion("vault")} snapshot=before.snap stable=2s` },
       {
         ...rollingTo("vault"),
@@ -108,7 +108,7 @@ describeWith(["vault", "vault-previous"], "upgrade on HashiCorp Vault", () => {
     expect((await cluster.call(survivor, "GET", "cubbyhole/kept")).body).toMatchObject({
       data: { word: "still here" },
     });
-    await endDrill(world, carried, {
+    await endDrill(fixture, carried, {
       name: "upgrade-recovery-mode",
       fault: "the new version can open no audit device, which nothing showed before the old leader was stopped",
       cluster: "3 nodes, Shamir 2 of 3",
@@ -120,23 +120,23 @@ describeWith(["vault", "vault-previous"], "upgrade on HashiCorp Vault", () => {
 
 describeWith(["vault", "vault-2"], "upgrade from Vault 1 to Vault 2", () => {
   it("is carried out, and the next one sees a key ceremony, which takes a token from 2.0 on", async () => {
-    await using world = await startDrill({ product: "vault", nodes: 3, tls: false }, OFFERED);
-    const { cluster } = world;
+    await using fixture = await startDrill({ product: "vault", nodes: 3, tls: false }, OFFERED);
+    const { cluster } = fixture;
     const version = await readVersion("vault-2");
 
     const carried = await carryOut(
-      world,
+      fixture,
       { command: `runbook upgrade prod version=${version} snapshot=before.snap stable=2s` },
       rollingTo("vault-2"),
     );
     await write(cluster, "sys/generate-root/attempt");
-    const next = await carryOut(world, { command: "runbook upgrade prod version=2.99.0 snapshot=next.snap" }, {});
+    const next = await carryOut(fixture, { command: "runbook upgrade prod version=2.99.0 snapshot=next.snap" }, {});
 
     expect(carried.ended.run).toMatchObject({ result: "resolved" });
     expect(next.ended.run).toMatchObject({ result: "stopped", text: expect.stringContaining("root token") });
     for (const node of cluster.nodes)
       expect((await cluster.call(node, "GET", "sys/health")).body).toMatchObject({ version, sealed: false });
-    await endDrill(world, carried, {
+    await endDrill(fixture, carried, {
       name: "upgrade-to-2",
       fault: `an upgrade to ${version}`,
       cluster: "3 nodes, Shamir 2 of 3",

@@ -1,7 +1,7 @@
 import type { OpenBaoNode, OpenBaoSeal, ServerProduct } from "../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { requireBinary } from "../../support/binaries.ts";
-import { startKubernetesDrill, type KubernetesDrillOptions, type KubernetesDrillWorld } from "./on-kubernetes.ts";
+import { startKubernetesDrill, type KubernetesDrillOptions, type KubernetesDrillFixture } from "./on-kubernetes.ts";
 import { OFFERED, VERSIONS } from "./upgrade-hands.ts";
 
 const SHAMIR = { type: "shamir", shares: 3, threshold: 2 } as const;
@@ -20,7 +20,7 @@ export function newImageOf(product: ServerProduct): string {
 export async function startOldPods(
   product: ServerProduct,
   options: KubernetesDrillOptions = {},
-): Promise<KubernetesDrillWorld> {
+): Promise<KubernetesDrillFixture> {
   return await startKubernetesDrill(
     { product, nodes: 3, seal: SEALS[product].seal, binary: requireBinary(`${product}-previous`) },
     { ...OFFERED, ...options, pods: { images: { [newImageOf(product)]: requireBinary(product) }, ...options.pods } },
@@ -28,7 +28,7 @@ export async function startOldPods(
 }
 
 /** A person deletes the node's pod, and sees to it that the next one is unsealed. */
-export async function recreatePod({ api, pods, cluster }: KubernetesDrillWorld, node: OpenBaoNode): Promise<void> {
+export async function recreatePod({ api, pods, cluster }: KubernetesDrillFixture, node: OpenBaoNode): Promise<void> {
   const before = await pods.waitForPod(node.name);
   await api.admin("DELETE", `/api/v1/namespaces/${pods.namespace}/pods/${node.name}`);
   await pods.waitForPod(node.name, ({ metadata }) => metadata.uid !== before.metadata.uid);
@@ -38,7 +38,7 @@ export async function recreatePod({ api, pods, cluster }: KubernetesDrillWorld, 
 }
 
 /** How many evictions the API server has carried out since its start, by its own metrics. */
-export async function countEvictions({ api }: KubernetesDrillWorld): Promise<number> {
+export async function countEvictions({ api }: KubernetesDrillFixture): Promise<number> {
   const lines = String(await api.admin("GET", "/metrics")).split("\n");
   return lines
     .filter((line) => line.startsWith('apiserver_request_total{code="201"') && line.includes('subresource="eviction"'))

@@ -6,7 +6,7 @@ import { requireBinary } from "../../support/binaries.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
 import { seeRun, type Moment, abortedBy, carryOut, doneBy, inTurn } from "./carry-out.ts";
-import { startDrill } from "./drill-world.ts";
+import { startDrill } from "./drill-fixture.ts";
 import { endDrill } from "./record.ts";
 import { OFFERED, preparedBy, saidIn, startedNew, turnOf, unsealed, upgraded, VERSIONS } from "./upgrade-hands.ts";
 
@@ -19,7 +19,7 @@ describeOnBoth(
     const { OLD, NEW } = VERSIONS[product];
 
     it("refuses an older version and a snapshot's name that is taken, and stops with the arithmetic when a second node is lost", async () => {
-      await using world = await startDrill(
+      await using fixture = await startDrill(
         {
           product,
           nodes: 3,
@@ -28,19 +28,19 @@ describeOnBoth(
         },
         OFFERED,
       );
-      const { cluster, directory } = world;
+      const { cluster, directory } = fixture;
 
       const older = await carryOut(
-        world,
+        fixture,
         { command: "runbook upgrade prod version=1.18.5 snapshot=a.snap stable=1s" },
         {},
       );
       expect(older.ended.run).toMatchObject({ result: "stopped" });
-      expect(await saidIn(world, older)).toContain(`Do not install 1.18.5. A node runs ${OLD}, which is newer`);
+      expect(await saidIn(fixture, older)).toContain(`Do not install 1.18.5. A node runs ${OLD}, which is newer`);
 
       await writeFile(join(directory, "backups", "taken.snap"), "not a snapshot");
       const taken = await carryOut(
-        world,
+        fixture,
         { command: `runbook upgrade prod version=${NEW} snapshot=taken.snap stable=1s` },
         {
           ...preparedBy("alice"),
@@ -51,12 +51,12 @@ describeOnBoth(
         },
       );
       expect(taken.ended.run).toMatchObject({ result: "aborted" });
-      expect(await saidIn(world, taken)).toContain("there is a file of this name; choose another name");
+      expect(await saidIn(fixture, taken)).toContain("there is a file of this name; choose another name");
 
       const leader = await cluster.activeNode();
       const worked: string[] = [];
       const stopped = await carryOut(
-        world,
+        fixture,
         { command: `runbook upgrade prod version=${NEW} snapshot=before.snap stable=1s` },
         {
           ...preparedBy("alice"),
@@ -71,7 +71,7 @@ describeOnBoth(
       const [first = ""] = worked;
       const lost = cluster.nodes.find(({ name }) => name !== first && name !== leader.name) ?? leader;
       expect(stopped.ended.run).toMatchObject({ result: "stopped" });
-      expect(await saidIn(world, stopped)).toContain(
+      expect(await saidIn(fixture, stopped)).toContain(
         `The cluster lost ${lost.name} during the upgrade of \`${first}\`: 3 voters, 1 healthy, 2 needed. It is down until 1 more voter is back.`,
       );
 
@@ -83,7 +83,7 @@ describeOnBoth(
       await waitUntilSettled(cluster);
       const touched: string[] = [];
       const finished = await carryOut(
-        world,
+        fixture,
         { command: `runbook upgrade prod version=${NEW} snapshot=again.snap stable=1s` },
         {
           ...preparedBy("alice"),
@@ -103,7 +103,7 @@ describeOnBoth(
           version: NEW,
           sealed: false,
         });
-      await endDrill(world, finished, {
+      await endDrill(fixture, finished, {
         name: "upgrade-second-node-lost",
         fault: "a second node killed while the first was stopped for its upgrade",
         cluster: "3 nodes, Shamir 2 of 3",
@@ -116,11 +116,11 @@ describeOnBoth(
 
 /** The order to stop the leader must go with the standby, and come back with it. */
 async function loseStandbyForAWhile(moment: Moment): Promise<void> {
-  const { world, loaded } = moment;
+  const { fixture, loaded } = moment;
   const leader = turnOf(moment);
-  const standby = world.cluster.nodes.find((node) => node !== leader) ?? leader;
+  const standby = fixture.cluster.nodes.find((node) => node !== leader) ?? leader;
   const see = async (state: string): Promise<unknown> =>
-    (await seeRun(world, loaded.run.id, `has its order ${state}`, ({ run }) => viewRun(run).guard?.state === state))
+    (await seeRun(fixture, loaded.run.id, `has its order ${state}`, ({ run }) => viewRun(run).guard?.state === state))
       .run;
 
   await standby.kill();

@@ -4,7 +4,7 @@ import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { abortedBy, carryOut, inTurn, type CarriedOut } from "./carry-out.ts";
-import { startDrill, type DrillWorld } from "./drill-world.ts";
+import { startDrill, type DrillFixture } from "./drill-fixture.ts";
 import { startLoad } from "./load.ts";
 import { endDrill } from "./record.ts";
 import { OFFERED, preparedBy, saidIn, startedNew, turnOf, unsealed, upgraded, VERSIONS } from "./upgrade-hands.ts";
@@ -18,7 +18,7 @@ describeOnBoth(
     const { OLD, NEW } = VERSIONS[product];
 
     it("under load: begun by one person, given up after the first standby, and finished by another who is told what is done already", async () => {
-      await using world = await startDrill(
+      await using fixture = await startDrill(
         {
           product,
           nodes: 3,
@@ -27,14 +27,14 @@ describeOnBoth(
         },
         OFFERED,
       );
-      const { cluster } = world;
+      const { cluster } = fixture;
       expect(await versionsOf(cluster)).toEqual([OLD, OLD, OLD]);
       const firstLeader = await cluster.activeNode();
       await using load = await startLoad(cluster);
       const touched: string[] = [];
 
       const begun = await carryOut(
-        world,
+        fixture,
         { command: `runbook upgrade prod version=${NEW} snapshot=before-${NEW}.snap stable=2s`, by: "alice" },
         {
           ...preparedBy("alice"),
@@ -44,12 +44,12 @@ describeOnBoth(
       );
       expect(begun.ended.run).toMatchObject({ status: "finished", result: "aborted" });
       const [first = ""] = touched;
-      expect(await saidIn(world, begun)).toContain(`At ${NEW}: ${first}.`);
-      expect(await saidIn(world, begun)).toContain("Versions are mixed");
+      expect(await saidIn(fixture, begun)).toContain(`At ${NEW}: ${first}.`);
+      expect(await saidIn(fixture, begun)).toContain("Versions are mixed");
 
       const window = { from: 0, to: 0 };
       const finished = await carryOut(
-        world,
+        fixture,
         { command: `runbook upgrade prod version=${NEW} snapshot=before-${NEW}-again.snap stable=2s`, by: "erin" },
         {
           ...preparedBy("erin"),
@@ -68,12 +68,12 @@ describeOnBoth(
       const result = await load.end();
 
       expect(finished.ended.run).toMatchObject({ status: "finished", result: "resolved" });
-      expect(await saidIn(world, finished)).toContain(`Already at ${NEW}: ${first}.`);
+      expect(await saidIn(fixture, finished)).toContain(`Already at ${NEW}: ${first}.`);
       expect(await versionsOf(cluster)).toEqual([NEW, NEW, NEW]);
       expect((await cluster.activeNode()).name).not.toBe(firstLeader.name);
       expect(await healthyVoters(cluster)).toBe(3);
 
-      const turns = [...(await turnsOf(world, begun)), ...(await turnsOf(world, finished))];
+      const turns = [...(await turnsOf(fixture, begun)), ...(await turnsOf(fixture, finished))];
       expect(touched).toEqual([...touched.filter((name) => name !== firstLeader.name), firstLeader.name]);
       const [one, two, three] = touched;
       expect(turns.map(({ node }) => node)).toEqual([one, two, two, three]);
@@ -85,7 +85,7 @@ describeOnBoth(
       expect(result.lost).toEqual([]);
       expect(result.writes).toBeGreaterThan(100);
       expect(result.reads).toBeGreaterThan(100);
-      await endDrill(world, finished, {
+      await endDrill(fixture, finished, {
         name: "upgrade-under-load",
         fault: `an upgrade from ${OLD} that somebody gave up after the first standby, under a writer and a reader`,
         cluster: "3 nodes, Shamir 2 of 3",
@@ -114,8 +114,8 @@ async function healthyVoters(cluster: OpenBaoCluster): Promise<number> {
 type Turn = { readonly node: unknown; whole: boolean };
 
 /** Whose turn it was, in order, as the run's journal has it, and whether the cluster was whole again at its end. */
-async function turnsOf(world: DrillWorld, { ended }: CarriedOut): Promise<Turn[]> {
-  const events = (await world.app.core.store.runs.read(ended.run.id)).map(({ event }): RunEvent => event);
+async function turnsOf(fixture: DrillFixture, { ended }: CarriedOut): Promise<Turn[]> {
+  const events = (await fixture.app.core.store.runs.read(ended.run.id)).map(({ event }): RunEvent => event);
   const turns: Turn[] = [];
   for (const event of events) {
     if (event.type !== "StepSucceeded") continue;

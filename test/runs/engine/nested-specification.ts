@@ -6,7 +6,7 @@ import { replay } from "../../../src/runs/engine/evolve.ts";
 import type { Program, StepProgram } from "../../../src/runs/engine/program.ts";
 import type { OpenRun, Run, StepRecord } from "../../../src/runs/engine/run.ts";
 import { compileProgram } from "../../../src/runs/runner/compile-program.ts";
-import { goodOutside, registriesOf } from "../runner/runner-world.ts";
+import { goodOutside, registriesOf } from "../runner/runner-fixture.ts";
 import { actor, T0 } from "./run-specification.ts";
 
 const header = { meaning: "m", impact: "i", verify: "v", escalate: "e" };

@@ -90,7 +90,7 @@ function firstWrong(given: Life, decideBy: Decide, count: (attempts: number) => 
   return wrong;
 }
 
-describe("whatever people, time and the world do", () => {
+describe("whatever people, time and external systems do", () => {
   it("P1 and P2: every call has its own approval, by enough permitted people, for exactly it and the facts as they are", () => {
     let attempts = 0;
     fc.assert(

@@ -10,8 +10,9 @@ import type { OpenRun, Run } from "../../../src/runs/engine/run.ts";
 import { actor, program, reading, start, T0 } from "./run-specification.ts";
 
 /*
- * Random lives of a run: any command that people, two replicas, the world or time could send, well-timed or not. A clock may jump in both
- * directions; a newer version of the program may declare an action anew in the middle of a run.
+ * Random scenarios for a run: any command that people, two replicas, external systems or time could send, well-timed or
+ * not. A clock may jump in both directions; a newer version of the program may declare an action anew in the middle of
+ * a run.
  */
 export const PEOPLE: readonly Actor[] = [
   actor("alice"),

@@ -6,7 +6,7 @@ import type { Declarations } from "../../../src/runbook/scope.ts";
 import { allSteps } from "../../../src/runbook/steps.ts";
 import type { StepProgram } from "../../../src/runs/engine/program.ts";
 import { compileProgram } from "../../../src/runs/runner/compile-program.ts";
-import { goodOutside, registriesOf, runbookOf } from "./runner-world.ts";
+import { goodOutside, registriesOf, runbookOf } from "./runner-fixture.ts";
 
 const { actions } = registriesOf(goodOutside());
 const declarations: Declarations = {

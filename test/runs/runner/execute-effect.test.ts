@@ -6,7 +6,7 @@ import { executeEffect } from "../../../src/runs/runner/execute-effect.ts";
 import { createMemoryStore } from "../../../src/runs/store/sqlite/open.ts";
 import type { VaultCluster } from "../../../src/vault/cluster.ts";
 import { T0 } from "./manual-time.ts";
-import { cluster, goodOutside, registriesOf, voters, type Outside } from "./runner-world.ts";
+import { cluster, goodOutside, registriesOf, voters, type Outside } from "./runner-fixture.ts";
 
 const attempt = { id: "R1/remove/1", at: T0 - 1, holder: "host:1:x", epoch: 0, deadline: T0 + 30_000, approvedBy: [] };
 const call = { name: "test.remove-peer", with: {} };

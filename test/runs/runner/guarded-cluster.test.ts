@@ -13,7 +13,7 @@ function recording(sent: string[]): FakeServer {
 }
 
 describe("guardCluster", () => {
-  const world = (allowed: boolean) => {
+  const createFixture = (allowed: boolean) => {
     const requests: string[] = [];
     const sent: string[] = [];
     const node = fakeNode("vault-0", { leader: async () => leader({ isSelf: true }) }, recording(sent));
@@ -35,11 +35,11 @@ describe("guardCluster", () => {
     { name: "by name", of: (cluster: VaultCluster) => cluster.node("vault-0") },
     { name: "as the active one", of: async (cluster: VaultCluster) => await cluster.activeNode() },
   ])("authorizes a changing call of a node obtained $name, and sends nothing when refused", async ({ of }) => {
-    const no = world(false);
+    const no = createFixture(false);
     const node = await of(no.guarded);
     await expect(node?.change(peerRemoval("vault-2"))).rejects.toThrow("the run was ended");
     expect(no).toMatchObject({ asked: ["asked"], sent: [] });
-    const yes = world(true);
+    const yes = createFixture(true);
     await (await of(yes.guarded))?.change(peerRemoval("vault-2"));
     expect(yes).toMatchObject({ asked: ["asked"], sent: ["sys/storage/raft/remove-peer"] });
   });
@@ -105,7 +105,7 @@ describe("guardCluster", () => {
   });
 
   it("leaves reads alone", async () => {
-    const { guarded, asked: requests } = world(false);
+    const { guarded, asked: requests } = createFixture(false);
     expect(await guarded.nodes[0]?.leader()).toEqual(leader({ isSelf: true }));
     expect(requests).toEqual([]);
   });

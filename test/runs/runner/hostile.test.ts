@@ -14,7 +14,7 @@ import {
   expectAccepted,
   bob,
   cluster,
-  createWorld,
+  createRunnerFixture,
   eventTypes,
   goodOutside,
   openRun,
@@ -22,7 +22,7 @@ import {
   standOf,
   started,
   type Instance,
-} from "./runner-world.ts";
+} from "./runner-fixture.ts";
 
 /* What a hostile reading of the runner found; each stood open once. */
 const SECOND = 1000;
@@ -30,51 +30,51 @@ const erin = { ...bob, id: "erin", name: "erin", role: "admin" as const };
 
 describe("a cluster's lock", () => {
   it("that is gone from the store blocks every call, whatever the run's state says", async () => {
-    const world = createWorld();
-    const first = await world.begun();
+    const fixture = createRunnerFixture();
+    const first = await fixture.begun();
     const runId = await started(first);
-    await world.store.locks.release("prod", runId);
+    await fixture.store.locks.release("prod", runId);
     await approved(first, runId);
     const { phase } = await openRun(first, runId);
     expect(phase).toMatchObject({
       name: "stuck",
       failure: { message: `cannot change anything for run ${runId}: the cluster's lock is not this run's any more` },
     });
-    expect(world.asked).not.toContain("perform");
+    expect(fixture.asked).not.toContain("perform");
   });
 
   it("that its run does not know of can be taken away: it was given after nobody wanted it", async () => {
-    const world = createWorld();
-    const first = await world.begun();
-    await world.store.locks.acquire("prod", "another", 1);
+    const fixture = createRunnerFixture();
+    const first = await fixture.begun();
+    await fixture.store.locks.acquire("prod", "another", 1);
     const runId = await started(first);
     expect(await standOf(first, runId)).toBe("locking");
     await expectAccepted(first, { type: "skip", runId, step: "remove", by: alice, reason: "not now" });
-    await world.store.locks.release("prod", "another");
-    await world.store.locks.acquire("prod", runId, 2);
+    await fixture.store.locks.release("prod", "another");
+    await fixture.store.locks.acquire("prod", runId, 2);
     const response = await first.service.request({ type: "break-lock", runId, by: erin, reason: "it hangs" });
     expect(response).toMatchObject({ ok: false, code: "not-now" });
-    expect(await world.store.locks.list()).toEqual([]);
-    await world.store.locks.acquire("prod", "another", 3);
+    expect(await fixture.store.locks.list()).toEqual([]);
+    await fixture.store.locks.acquire("prod", "another", 3);
     expect((await first.service.request({ type: "break-lock", runId, by: alice, reason: "r" })).ok).toBe(false);
-    expect(await world.store.locks.list()).toHaveLength(1);
+    expect(await fixture.store.locks.list()).toHaveLength(1);
   });
 });
 
 describe("whoever takes a lock away and is slow to give it back", () => {
   it("does not take it from the run that has requested it again meanwhile", async () => {
-    const world = createWorld();
-    const first = await world.begun();
+    const fixture = createRunnerFixture();
+    const first = await fixture.begun();
     const runId = await started(first);
     const { promise, resolve } = Promise.withResolvers<void>();
     const slow: RunStore = {
-      ...world.store.runs,
+      ...fixture.store.runs,
       append: async (id, expected, events, summary) => {
-        await world.store.runs.append(id, expected, events, summary);
+        await fixture.store.runs.append(id, expected, events, summary);
         if (events.some(({ type }) => type === "LockLost")) await promise;
       },
     };
-    const response = world
+    const response = fixture
       .instance(2, slow)
       .service.request({ type: "break-lock", runId, by: erin, reason: "it hangs" });
     await settled();
@@ -83,34 +83,34 @@ describe("whoever takes a lock away and is slow to give it back", () => {
     expect((await openRun(first, runId)).locked).toBe(true);
     resolve();
     expect(await response).toMatchObject({ ok: true });
-    expect(await world.store.locks.list()).toMatchObject([{ cluster: "prod", runId }]);
+    expect(await fixture.store.locks.list()).toMatchObject([{ cluster: "prod", runId }]);
   });
 });
 
 describe("time that a timer does not see", () => {
   /** Lets the clock jump while timers stand still, as a machine that slept or a clock that was set. */
-  const jump = async (world: ReturnType<typeof createWorld>, milliseconds: number): Promise<void> => {
-    const { clock } = world.time;
+  const jump = async (fixture: ReturnType<typeof createRunnerFixture>, milliseconds: number): Promise<void> => {
+    const { clock } = fixture.time;
     const before = clock.now;
     Object.assign(clock, { now: () => before() + milliseconds });
     await settled();
   };
 
   it("closes a gate within 5 s when it jumps past the gate's end", async () => {
-    const world = createWorld();
-    const first = await world.begun();
+    const fixture = createRunnerFixture();
+    const first = await fixture.begun();
     const runId = await started(first);
-    await jump(world, 16 * 60 * SECOND);
-    await world.time.advance(5 * SECOND);
-    expect(await eventTypes(world, runId)).toContain("GateExpired");
+    await jump(fixture, 16 * 60 * SECOND);
+    await fixture.time.advance(5 * SECOND);
+    expect(await eventTypes(fixture, runId)).toContain("GateExpired");
   });
 
   it("leaves a gate open when it jumps back, and queries the store no more than before", async () => {
-    const world = createWorld();
-    const first = await world.begun();
+    const fixture = createRunnerFixture();
+    const first = await fixture.begun();
     const runId = await started(first);
-    await jump(world, -60 * 60 * SECOND);
-    await world.time.advance(60 * SECOND);
+    await jump(fixture, -60 * 60 * SECOND);
+    await fixture.time.advance(60 * SECOND);
     expect(await standOf(first, runId)).toBe("gate");
     await approved(first, runId);
     expect(await standOf(first, runId)).toBe("resolved");
@@ -119,8 +119,8 @@ describe("time that a timer does not see", () => {
 
 describe("many who write to a run at one moment", () => {
   it("are all heard: none loses against the others so often that it gives up", async () => {
-    const world = createWorld();
-    const first = await world.begun();
+    const fixture = createRunnerFixture();
+    const first = await fixture.begun();
     const runId = await started(first);
     const note = async (index: number, { service }: Instance) =>
       await service.request({ type: "note", runId, by: alice, text: `note ${index}` });
@@ -132,36 +132,36 @@ describe("many who write to a run at one moment", () => {
 
 describe("an instance that cannot carry a run", () => {
   it("says so once, and not every two seconds", async () => {
-    const world = createWorld();
-    const first = await world.begun();
+    const fixture = createRunnerFixture();
+    const first = await fixture.begun();
     const runId = await started(first);
     const broken = {
-      ...world.store.runs,
+      ...fixture.store.runs,
       read: async () => {
         throw new FailureError({ reason: "invalid-answer", retryable: false, message: "it is damaged" });
       },
     };
-    await world.begun(2, broken);
-    world.logged.length = 0;
-    await world.time.advance(60 * SECOND);
-    const complaints = world.logged.filter((line) => line.includes(runId) && line.includes("cannot continue a run"));
+    await fixture.begun(2, broken);
+    fixture.logged.length = 0;
+    await fixture.time.advance(60 * SECOND);
+    const complaints = fixture.logged.filter((line) => line.includes(runId) && line.includes("cannot continue a run"));
     expect(complaints.length).toBeLessThanOrEqual(1);
   });
 
   it("still ends one that is being aborted, and hears what its call did", async () => {
-    const world = createWorld();
-    const first = await world.begun();
+    const fixture = createRunnerFixture();
+    const first = await fixture.begun();
     const runId = await started(first);
-    world.outside.perform = async () => await new Promise(() => {});
+    fixture.outside.perform = async () => await new Promise(() => {});
     await approved(first, runId);
     await expectAccepted(first, { type: "abort", runId, by: alice, reason: "stop" });
     const newer = createTimeline({
-      store: world.store.runs,
+      store: fixture.store.runs,
       compile: () => {
         throw new FailureError({ reason: "refused", retryable: false, message: "it has no such action any more" });
       },
     });
-    const at = world.time.clock.now() + 40 * SECOND;
+    const at = fixture.time.clock.now() + 40 * SECOND;
     expect(await newer.dispatch(runId, { type: "take-over", driver: "host:9:x", at })).toMatchObject({ ok: true });
     const attempt = `${runId}/remove/1`;
     const probe = { type: "record-probe", attempt, verdict: "done", evidence: "it is gone", at } as const;
@@ -215,13 +215,13 @@ describe("the token of a call", () => {
   });
 
   it("is not even minted when the run was aborted before the call was sent", async () => {
-    const world = createWorld();
-    const first = await world.begun();
+    const fixture = createRunnerFixture();
+    const first = await fixture.begun();
     const runId = await started(first);
-    const { list } = world.store.locks;
+    const { list } = fixture.store.locks;
     // The last check before a call is sent: here people abort the run.
     let isAborted = false;
-    Object.assign(world.store.locks, {
+    Object.assign(fixture.store.locks, {
       list: async () => {
         if (!isAborted) {
           isAborted = true;
@@ -232,6 +232,6 @@ describe("the token of a call", () => {
     });
     await approved(first, runId);
     expect(await standOf(first, runId)).toBe("aborted");
-    expect(world.asked).not.toContain("perform");
+    expect(fixture.asked).not.toContain("perform");
   });
 });

@@ -1,15 +1,24 @@
 import { describe, expect, it } from "@jest/globals";
 import { viewRun } from "../../../src/runs/engine/view.ts";
 import { settled } from "./manual-time.ts";
-import { alice, approved, expectAccepted, createWorld, eventTypes, openRun, standOf, started } from "./runner-world.ts";
+import {
+  alice,
+  approved,
+  expectAccepted,
+  createRunnerFixture,
+  eventTypes,
+  openRun,
+  standOf,
+  started,
+} from "./runner-fixture.ts";
 
 /** A run whose call has begun, and goes on until the test ends it or its signal aborts. */
 async function calling({ isInterruptible = false } = {}) {
-  const world = createWorld();
+  const fixture = createRunnerFixture();
   const response = Promise.withResolvers<Record<string, never>>();
   const call = { report: (_text: string): void => undefined, isAborted: false, end: () => response.resolve({}) };
-  world.outside.isInterruptible = isInterruptible;
-  world.outside.perform = async (signal, progress) => {
+  fixture.outside.isInterruptible = isInterruptible;
+  fixture.outside.perform = async (signal, progress) => {
     call.report = (text) => progress?.(text);
     signal.addEventListener("abort", () => {
       call.isAborted = true;
@@ -17,32 +26,32 @@ async function calling({ isInterruptible = false } = {}) {
     });
     return await response.promise;
   };
-  const instance = await world.begun();
+  const instance = await fixture.begun();
   const runId = await started(instance);
   await approved(instance, runId);
   const shown = async () => viewRun(await openRun(instance, runId)).progress;
-  const recorded = async () => (await eventTypes(world, runId)).filter((type) => type === "Polled").length;
-  return { world, instance, runId, call, shown, recorded };
+  const recorded = async () => (await eventTypes(fixture, runId)).filter((type) => type === "Polled").length;
+  return { fixture, instance, runId, call, shown, recorded };
 }
 
 describe("the progress of a long call", () => {
   it("is shown after a second, as the latest text", async () => {
-    const { world, call, shown } = await calling();
+    const { fixture, call, shown } = await calling();
     call.report("1 MiB saved");
     call.report("2 MiB saved");
     expect(await shown()).toBeUndefined();
 
-    await world.time.advance(1000);
+    await fixture.time.advance(1000);
 
     expect(await shown()).toBe("2 MiB saved");
   });
 
   it("is recorded every ten seconds while only its numbers change", async () => {
-    const { world, call, shown, recorded } = await calling();
+    const { fixture, call, shown, recorded } = await calling();
 
     for (let second = 1; second <= 21; second += 1) {
       call.report(`${second} ${second < 5 ? "MiB" : "GiB"} saved`);
-      await world.time.advance(1000);
+      await fixture.time.advance(1000);
     }
 
     expect(await recorded()).toBe(3);
@@ -50,25 +59,25 @@ describe("the progress of a long call", () => {
   });
 
   it("does not delay a new text behind changing numbers", async () => {
-    const { world, call, shown } = await calling();
+    const { fixture, call, shown } = await calling();
     call.report("1 MiB fetched");
-    await world.time.advance(1000);
+    await fixture.time.advance(1000);
     call.report("2 MiB fetched");
     call.report("waiting for key shares");
 
-    await world.time.advance(1000);
+    await fixture.time.advance(1000);
 
     expect(await shown()).toBe("waiting for key shares");
   });
 
   it("leaves nothing in the journal if the call is quick, or reports after its response", async () => {
-    const { world, call, recorded } = await calling();
+    const { fixture, call, recorded } = await calling();
     call.report("1 MiB saved");
     call.end();
     await settled();
     call.report("late");
 
-    await world.time.advance(2000);
+    await fixture.time.advance(2000);
 
     expect(await recorded()).toBe(0);
   });
@@ -76,22 +85,22 @@ describe("the progress of a long call", () => {
 
 describe("a call that may be broken off", () => {
   it("ends when its run is aborted", async () => {
-    const { world, instance, runId, call } = await calling({ isInterruptible: true });
+    const { fixture, instance, runId, call } = await calling({ isInterruptible: true });
 
     await expectAccepted(instance, { type: "abort", runId, by: alice, reason: "not today" });
     expect(call.isAborted).toBe(true);
-    await world.time.advance(10_000);
+    await fixture.time.advance(10_000);
 
     expect(await standOf(instance, runId)).toBe("aborted");
   });
 
   it("does not hold up a stop, and the next instance probes for its effect", async () => {
-    const { world, instance, runId, call } = await calling({ isInterruptible: true });
+    const { fixture, instance, runId, call } = await calling({ isInterruptible: true });
 
     await instance.service.stop();
 
     expect(call.isAborted).toBe(true);
-    expect(await standOf(await world.begun(2), runId)).toBe("probing");
+    expect(await standOf(await fixture.begun(2), runId)).toBe("probing");
   });
 
   it("is the exception: any other call goes on when its run is aborted", async () => {

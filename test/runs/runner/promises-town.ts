@@ -11,11 +11,12 @@ import type { ClusterLocks, RunStore } from "../../../src/runs/runner/ports.ts";
 import { createRunService, type RunningService } from "../../../src/runs/runner/run-service.ts";
 import { createMemoryStore } from "../../../src/runs/store/sqlite/open.ts";
 import { createManualTime, settled, type ManualTime } from "./manual-time.ts";
-import { cluster, runbookOf } from "./runner-world.ts";
+import { cluster, runbookOf } from "./runner-fixture.ts";
 
 /*
- * A town is one store, one world outside, and two replicas. A process dies at its point and is followed by another, or only stands still and
- * wakes again after others took over. Its store fails now and then; its clock is its own. Two runs want the same cluster.
+ * A deployment is one store, one external system, and two replicas. A process dies at its crash point and is replaced,
+ * or is only suspended and wakes again after others took over. Its store fails now and then; its clock is its own. Two
+ * runs want the same cluster.
  */
 const runbook = {
   ...runbookOf(

@@ -17,9 +17,10 @@ import type { VaultCluster } from "../../../src/vault/cluster.ts";
 import { peerRemoval } from "../../../src/vault/endpoints/raft.ts";
 
 /*
- * The run service with a world of its own: one check, one action whose effect is a flag, real timers of a few milliseconds.
+ * The run service with a fixture of its own: one check, one action whose effect is a flag, real timers of a few
+ * milliseconds.
  */
-type World = {
+type Fixture = {
   removed: boolean;
   calls: number;
   answer: "good" | "lost" | "denied";
@@ -76,51 +77,51 @@ afterEach(async () => {
 
 describe("the run service", () => {
   it("calls once after two people agreed, sees the effect and finishes", async () => {
-    const { service, world } = await begin();
+    const { service, fixture } = await begin();
     const runId = await toGate(service);
     await approveBy(service, runId, bob, carol);
     const run = await until(service, runId, ({ run }) => run.status === "finished");
     expect(run.run).toMatchObject({ result: "resolved" });
-    expect(world.calls).toBe(1);
+    expect(fixture.calls).toBe(1);
   });
 
   it("stores the attempt before the call goes out", async () => {
-    const { service, world, store } = await begin({ hang: true });
+    const { service, fixture, store } = await begin({ hang: true });
     const runId = await toGate(service);
     await approveBy(service, runId, bob, carol);
-    await until(service, runId, ({ run }) => phaseOf(run) === "attempted" && world.calls === 1);
+    await until(service, runId, ({ run }) => phaseOf(run) === "attempted" && fixture.calls === 1);
     expect((await store.runs.read(runId)).at(-1)?.event.type).toBe("StepAttempted");
-    world.hang = false;
+    fixture.hang = false;
   });
 
   it("lets one of a hundred identical clicks through and responds to the others", async () => {
-    const { service, world } = await begin();
+    const { service, fixture } = await begin();
     const runId = await toGate(service);
     const responses = await Promise.all(Array.from({ length: 100 }, async () => await approve(service, runId, bob)));
     expect(responses.filter(({ ok }) => ok)).toHaveLength(1);
     expect(responses.filter((response) => !response.ok && response.why.includes("has approved already"))).toHaveLength(
       99,
     );
-    expect(world.calls).toBe(0);
+    expect(fixture.calls).toBe(0);
   });
 
   it("voids the approval when the facts change between the last yes and the call", async () => {
-    const { service, world } = await begin();
+    const { service, fixture } = await begin();
     const runId = await toGate(service);
     await approve(service, runId, bob);
-    world.voters = 4;
+    fixture.voters = 4;
     await approve(service, runId, carol);
     const { run } = await until(service, runId, (loaded) => gateOf(loaded)?.id === "remove.2");
     expect(run.gates[0]).toMatchObject({ outcome: "voided" });
-    expect(world.calls).toBe(0);
+    expect(fixture.calls).toBe(0);
   });
 
   it("probes instead of repeating when the call got no response", async () => {
-    const { service, world } = await begin({ answer: "lost" });
+    const { service, fixture } = await begin({ answer: "lost" });
     const runId = await toGate(service);
     await approveBy(service, runId, bob, carol);
     const { run } = await until(service, runId, (loaded) => loaded.run.status === "finished");
-    expect(world.calls).toBe(1);
+    expect(fixture.calls).toBe(1);
     expect(run.steps[0]?.text).toContain("found after a call without a clear answer");
   });
 
@@ -128,41 +129,41 @@ describe("the run service", () => {
     const first = await begin({ hang: true });
     const runId = await toGate(first.service);
     await approveBy(first.service, runId, bob, carol);
-    await until(first.service, runId, () => first.world.calls === 1);
-    first.world.removed = true;
+    await until(first.service, runId, () => first.fixture.calls === 1);
+    first.fixture.removed = true;
     await first.store.holders.leave("first");
-    const second = await begin(first.world, first.store, "second");
+    const second = await begin(first.fixture, first.store, "second");
     const { run } = await until(second.service, runId, (loaded) => loaded.run.status === "finished");
-    expect(first.world.calls).toBe(1);
+    expect(first.fixture.calls).toBe(1);
     expect(run).toMatchObject({ result: "resolved", driver: "second" });
-    first.world.hang = false;
+    first.fixture.hang = false;
   });
 
   it("leaves the run of a living instance alone", async () => {
     const first = await begin({ hang: true });
     const runId = await toGate(first.service);
     await approveBy(first.service, runId, bob, carol);
-    await until(first.service, runId, () => first.world.calls === 1);
-    const second = await begin(first.world, first.store, "second");
+    await until(first.service, runId, () => first.fixture.calls === 1);
+    const second = await begin(first.fixture, first.store, "second");
     await second.service.get(runId);
     expect((await until(second.service, runId, () => true)).run).toMatchObject({
       driver: "first",
       phase: { name: "attempted" },
     });
-    first.world.hang = false;
+    first.fixture.hang = false;
   });
 
   it("lets no call leave after someone ended the run, however late", async () => {
-    const { service, world } = await begin({ slow: true });
+    const { service, fixture } = await begin({ slow: true });
     const runId = await toGate(service);
     await approveBy(service, runId, bob, carol);
-    await until(service, runId, ({ run }) => phaseOf(run) === "attempted" && world.looking);
+    await until(service, runId, ({ run }) => phaseOf(run) === "attempted" && fixture.looking);
     expect(await service.request({ type: "abort", runId, by: carol, reason: "wrong node" })).toMatchObject({
       ok: true,
     });
-    world.slow = false;
+    fixture.slow = false;
     await service.stop();
-    expect(world.calls).toBe(0);
+    expect(fixture.calls).toBe(0);
   });
 
   it("leaves out a run that it cannot read, and goes on with the others", async () => {
@@ -229,8 +230,8 @@ describe("the run service", () => {
   });
 });
 
-async function begin(world: Partial<World> = {}, store: Store = createMemoryStore(), holder = "first") {
-  const defaults: World = {
+async function begin(fixture: Partial<Fixture> = {}, store: Store = createMemoryStore(), holder = "first") {
+  const defaults: Fixture = {
     removed: false,
     calls: 0,
     answer: "good",
@@ -239,7 +240,7 @@ async function begin(world: Partial<World> = {}, store: Store = createMemoryStor
     slow: false,
     looking: false,
   };
-  const full: World = Object.assign(world, { ...defaults, ...world });
+  const full: Fixture = Object.assign(fixture, { ...defaults, ...fixture });
   let count = 0;
   const service = createRunService({
     store: store.runs,
@@ -259,32 +260,32 @@ async function begin(world: Partial<World> = {}, store: Store = createMemoryStor
   });
   running.push(service);
   await service.begin();
-  return { service, world: full, store };
+  return { service, fixture: full, store };
 }
 
-function clusterOf(world: World): VaultCluster {
+function clusterOf(fixture: Fixture): VaultCluster {
   const cluster = {
     name: "prod",
     nodes: [],
     identity: async () => ({ clusterId: "c", clusterName: "prod" }),
-    activeNode: async () => ({ name: "vault-0", change: async () => void world.calls++ }),
+    activeNode: async () => ({ name: "vault-0", change: async () => void fixture.calls++ }),
     operator: { open: async () => ({ cluster, end: async () => ({ revoked: "not-needed", text: "" }) }) },
   } as unknown as VaultCluster;
   return cluster;
 }
 
-function peersCheck(world: World): Check {
+function peersCheck(fixture: Fixture): Check {
   return defineCheck({
     name: "vault.raft-peers",
     summary: "s",
     input: z.object({}),
     output: z.object({ known: z.boolean() }),
     policy: [],
-    read: async () => ({ known: !world.removed }),
+    read: async () => ({ known: !fixture.removed }),
   });
 }
 
-function removeAction(world: World): Action {
+function removeAction(fixture: Fixture): Action {
   return defineAction({
     name: "vault.raft-remove-peer",
     summary: "s",
@@ -297,19 +298,20 @@ function removeAction(world: World): Action {
     verifyWithinMs: 200,
     performWithinMs: 1000,
     explain: () => ({ call: "c", cost: "c", proof: "p" }),
-    preconditions: async () => [{ name: "voters", ok: true, value: world.voters, text: `${world.voters} voters` }],
+    preconditions: async () => [{ name: "voters", ok: true, value: fixture.voters, text: `${fixture.voters} voters` }],
     perform: async ({ cluster }) => {
-      world.looking = true;
-      while (world.slow) await new Promise((resolve) => void setTimeout(resolve, 5));
+      fixture.looking = true;
+      while (fixture.slow) await new Promise((resolve) => void setTimeout(resolve, 5));
       await (await cluster.activeNode()).change(peerRemoval("vault-2"));
-      while (world.hang) await new Promise((resolve) => void setTimeout(resolve, 5));
-      world.removed = true;
-      if (world.answer === "lost") throw new FailureError({ reason: "timeout", message: "no answer", retryable: true });
+      while (fixture.hang) await new Promise((resolve) => void setTimeout(resolve, 5));
+      fixture.removed = true;
+      if (fixture.answer === "lost")
+        throw new FailureError({ reason: "timeout", message: "no answer", retryable: true });
       return {};
     },
     probe: async () => ({
-      verdict: world.removed ? "done" : "not-done",
-      evidence: world.removed ? "gone" : "still there",
+      verdict: fixture.removed ? "done" : "not-done",
+      evidence: fixture.removed ? "gone" : "still there",
     }),
   });
 }

@@ -10,7 +10,15 @@ import {
 import { createScheduleMemory } from "../../../src/runs/store/schedule-memory.ts";
 import { recordingLogger } from "../../app/recording-logger.ts";
 import { settled } from "./manual-time.ts";
-import { alice, expectAccepted, createWorld, openRun, standOf, started, type Instance } from "./runner-world.ts";
+import {
+  alice,
+  expectAccepted,
+  createRunnerFixture,
+  openRun,
+  standOf,
+  started,
+  type Instance,
+} from "./runner-fixture.ts";
 
 const MINUTE = 60_000;
 const DAY = 24 * 60 * MINUTE;
@@ -28,10 +36,10 @@ const DAILY: Scheduled = {
   canStart: true,
 };
 
-/** A world in which the schedule has been seen once. Its runbook stops at a destructive gate. */
-async function scheduledWorld() {
-  const world = createWorld();
-  const { store, time } = world;
+/** A fixture in which the schedule has been seen once. Its runbook stops at a destructive gate. */
+async function scheduledFixture() {
+  const fixture = createRunnerFixture();
+  const { store, time } = fixture;
   const { logger, entries } = recordingLogger();
   const depsOf = ({ service }: Instance): SchedulerDeps => ({
     memory: createScheduleMemory(store.records),
@@ -43,7 +51,7 @@ async function scheduledWorld() {
     clock: time.clock,
     logger,
   });
-  const instance = await world.begun();
+  const instance = await fixture.begun();
   const deps = depsOf(instance);
   const keep = async (change: Partial<SchedulerDeps> = {}, schedule = DAILY) => {
     const record = await keepSchedule(schedule, { ...deps, ...change });
@@ -52,7 +60,7 @@ async function scheduledWorld() {
   };
   await keep();
   return {
-    world,
+    fixture,
     instance,
     deps,
     depsOf,
@@ -67,7 +75,7 @@ const runAt = (dueAt: number): string => `run-daily-${dueAt}`;
 
 describe("a schedule", () => {
   it("starts its run when it is due, makes up nothing from before it was configured, and waits at the gate", async () => {
-    const { world, instance, keep, goTo, runIds } = await scheduledWorld();
+    const { fixture, instance, keep, goTo, runIds } = await scheduledFixture();
     await goTo(FIRST - 1);
     expect(await keep()).toMatchObject({ skipped: { missed: 0 } });
     expect(await runIds()).toEqual([]);
@@ -77,12 +85,12 @@ describe("a schedule", () => {
     const run = await openRun(instance, runAt(FIRST));
     expect(run).toMatchObject({ startedBy: { name: "schedule daily" }, phase: { name: "gate" } });
     expect(JSON.stringify(viewRun(run))).not.toContain("not schedule daily");
-    expect(world.asked).not.toContain("perform");
+    expect(fixture.asked).not.toContain("perform");
   });
 
   it("starts once when two replicas check at once, even if the lock fails them", async () => {
-    const { world, depsOf, keep, goTo, runIds } = await scheduledWorld();
-    const other = depsOf(await world.begun(2));
+    const { fixture, depsOf, keep, goTo, runIds } = await scheduledFixture();
+    const other = depsOf(await fixture.begun(2));
     const timedLock = { ...other.timedLock, acquire: async (name: string) => ({ name, epoch: 0 }) };
     await goTo(FIRST);
     await Promise.all([keep({ timedLock }), keep({ ...other, timedLock })]);
@@ -93,7 +101,7 @@ describe("a schedule", () => {
     { back: "at once", after: 0, skipped: { still_open: 0, missed: 0 } },
     { back: "a day later", after: DAY, skipped: { still_open: 1, missed: 0 } },
   ])("finds the start that a crash kept from being recorded, when it is back $back", async (expected) => {
-    const { deps, keep, goTo, runIds } = await scheduledWorld();
+    const { deps, keep, goTo, runIds } = await scheduledFixture();
     const put: SchedulerDeps["memory"]["put"] = async (key, record) => {
       if (record.lastStartAt !== undefined) throw new Error("crash");
       await deps.memory.put(key, record);
@@ -106,7 +114,7 @@ describe("a schedule", () => {
   });
 
   it("skips a start while its run is open, notifies that run, and does not make the start up", async () => {
-    const { instance, keep, goTo, runIds } = await scheduledWorld();
+    const { instance, keep, goTo, runIds } = await scheduledFixture();
     await goTo(FIRST);
     await keep();
     await goTo(FIRST + DAY);
@@ -129,7 +137,7 @@ describe("a schedule", () => {
   ])(
     "makes up only the latest start, and only within the limit: $late minutes late",
     async ({ late, runs, missed }) => {
-      const { keep, goTo, runIds, entries } = await scheduledWorld();
+      const { keep, goTo, runIds, entries } = await scheduledFixture();
       await goTo(FIRST + 2 * DAY + late * MINUTE);
       await keep();
       expect(await keep()).toMatchObject({ skipped: { still_open: 0, missed } });
@@ -139,7 +147,7 @@ describe("a schedule", () => {
   );
 
   it("keeps a refused start due until it can be made", async () => {
-    const { keep, goTo, runIds } = await scheduledWorld();
+    const { keep, goTo, runIds } = await scheduledFixture();
     await goTo(FIRST);
     await keep({}, { ...DAILY, inputs: { cluster: "gone" } });
     expect(await runIds()).toEqual([]);
@@ -150,7 +158,7 @@ describe("a schedule", () => {
 
 describe("a run whose gate expired while it holds the cluster's lock", () => {
   it("is aborted after 30 minutes if a schedule started it", async () => {
-    const { world, instance, deps, keep, goTo } = await scheduledWorld();
+    const { fixture, instance, deps, keep, goTo } = await scheduledFixture();
     await goTo(FIRST);
     await keep();
     await goTo(FIRST + 29 * MINUTE);
@@ -158,11 +166,11 @@ describe("a run whose gate expired while it holds the cluster's lock", () => {
     expect(await standOf(instance, runAt(FIRST))).toBe("stuck");
     await goTo(FIRST + 30 * MINUTE);
     await abortUnattended(deps);
-    expect([await standOf(instance, runAt(FIRST)), await world.store.locks.list()]).toEqual(["aborted", []]);
+    expect([await standOf(instance, runAt(FIRST)), await fixture.store.locks.list()]).toEqual(["aborted", []]);
   });
 
   it("stays if a person has taken charge", async () => {
-    const { instance, deps, keep, goTo } = await scheduledWorld();
+    const { instance, deps, keep, goTo } = await scheduledFixture();
     await goTo(FIRST);
     await keep();
     await expectAccepted(instance, {
@@ -177,7 +185,7 @@ describe("a run whose gate expired while it holds the cluster's lock", () => {
   });
 
   it("stays if a person started it", async () => {
-    const { instance, deps, goTo } = await scheduledWorld();
+    const { instance, deps, goTo } = await scheduledFixture();
     const runId = await started(instance);
     await goTo(FIRST + DAY);
     await abortUnattended(deps);

@@ -7,7 +7,7 @@ import { openSqliteStore } from "../../../src/runs/store/sqlite/open.ts";
 import { describeWith } from "../../support/real.ts";
 import { testServer } from "../store/postgres/test-database.ts";
 import { temporaryFiles } from "../store/sqlite/temporary-file.ts";
-import { ABSENT, alice, bob, carol, goodOutside, REMOVE, runbookOf } from "./runner-world.ts";
+import { ABSENT, alice, bob, carol, goodOutside, REMOVE, runbookOf } from "./runner-fixture.ts";
 import { createReplica, type RunParts } from "./two-replicas.ts";
 
 /*

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it } from "@jest/globals";
 import type { RunEvent } from "../../../src/runs/engine/events.ts";
 import type { Store } from "../../../src/runs/store/store.ts";
-import { runbookOf } from "../runner/runner-world.ts";
+import { runbookOf } from "../runner/runner-fixture.ts";
 import { said, summary } from "./run-fixtures.ts";
 
 /** A store with a view of what it keeps. */

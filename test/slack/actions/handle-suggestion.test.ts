@@ -6,7 +6,7 @@ import type { Bot } from "../../../src/slack/bot.ts";
 import { ACTIONS, BLOCKS, VIEWS } from "../../../src/slack/ids.ts";
 import { catalogOf, fakeBot, runbookOf } from "../fake-bot.ts";
 import { runbook } from "../timeline.ts";
-import { clusterOf } from "../world.ts";
+import { clusterOf } from "../fixture.ts";
 
 const NODES = Array.from({ length: 150 }, (_, index) => `vault-${index}`);
 const CLUSTERS = [clusterOf("prod", NODES), clusterOf("staging", ["vault-s0"])];

@@ -8,7 +8,7 @@ import { startRunModal, type StartRunForm } from "../../../src/slack/actions/sta
 import { fitView } from "../../../src/slack/render/limits.ts";
 import { clean } from "../../../src/slack/render/mrkdwn.ts";
 import { runbook } from "../timeline.ts";
-import { clusterOf } from "../world.ts";
+import { clusterOf } from "../fixture.ts";
 
 const location = { channel: "C1", threadTs: undefined };
 const SECRET = "xoxb-000000000000";

@@ -4,7 +4,7 @@ import { readWords } from "../../../src/slack/commands/read-words.ts";
 import { catalogOf, factsOf, fakeBot, runbookOf, type, type FakeBot } from "../fake-bot.ts";
 import { checked, gateOpened, started, stuck, T0 } from "../timeline.ts";
 import { problemView } from "../status-views.ts";
-import { clusterOf } from "../world.ts";
+import { clusterOf } from "../fixture.ts";
 
 const SECRET = `hvs.${"Canary0".repeat(5)}`;
 const hostile = fc.oneof(

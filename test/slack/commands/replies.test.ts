@@ -4,7 +4,7 @@ import { positionOf } from "../../support/position.ts";
 import { catalogOf, factsOf, fakeBot, runbookOf, type, type FakeBot } from "../fake-bot.ts";
 import { alertGroup, checked, finished, gateOpened, manualBegun, started, T0 } from "../timeline.ts";
 import { IS_SEALED, nodeView } from "../status-views.ts";
-import { clusterOf } from "../world.ts";
+import { clusterOf } from "../fixture.ts";
 
 /** Two open runs and one that ended, three runbooks, an alert that fires. */
 function busyBot(): FakeBot {

@@ -8,12 +8,12 @@ import { keepHome } from "../../../src/slack/home/keep-home.ts";
 import { ACTIONS, KEYS } from "../../../src/slack/ids.ts";
 import { gate, gateOpened, manualBegun, runbook, started, stuck, T0, TYPED } from "../timeline.ts";
 import { IS_SEALED, SEALED, nodeView, problemView, WELL } from "../status-views.ts";
-import { actorOf, homeWorld, pageOf } from "./home-world.ts";
+import { actorOf, homeFixture, pageOf } from "./home-fixture.ts";
 
 const DAY = 86_400_000;
 
-async function shown(prepare: (given: ReturnType<typeof homeWorld>) => void): Promise<readonly Block[]> {
-  const given = homeWorld();
+async function shown(prepare: (given: ReturnType<typeof homeFixture>) => void): Promise<readonly Block[]> {
+  const given = homeFixture();
   prepare(given);
   await keepHome(given.keeper, given.item());
   return given.published[0]?.blocks ?? [];
@@ -58,7 +58,7 @@ describe("a gate in Home", () => {
   });
 
   it("links the gate's own message, and fetches its permalink once", async () => {
-    const { world, keeper, item, published, messages, happen } = homeWorld();
+    const { fixture, keeper, item, published, messages, happen } = homeFixture();
     happen("R1", started("R1"), ...gateOpened());
     await messages.put({ key: KEYS.gate("R1", "step_down.1"), channel: "C0INCIDENTS", ts: "1.000200", digest: "live" });
     const opened = item();
@@ -66,9 +66,9 @@ describe("a gate in Home", () => {
     expect(pageOf(published[0]?.blocks)).toContain(
       "<https://example.slack.com/archives/C0INCIDENTS/p1000200|Open the gate>",
     );
-    world.now += 10_000;
+    fixture.now += 10_000;
     await keepHome(keeper, opened);
-    expect(world.links).toBe(1);
+    expect(fixture.links).toBe(1);
   });
 
   const others = [
@@ -77,8 +77,8 @@ describe("a gate in Home", () => {
     { name: "a viewer", actor: actorOf("bob", "viewer") },
   ];
   it.each(others)("is not offered to $name", async ({ actor }) => {
-    const blocks = await shown(({ world, happen }) => {
-      world.actor = actor;
+    const blocks = await shown(({ fixture, happen }) => {
+      fixture.actor = actor;
       happen("R1", started("R1"), ...gateOpened());
     });
     expect(actionsOf(blocks)).not.toContain(ACTIONS.approve);
@@ -100,8 +100,8 @@ describe("a gate in Home", () => {
   });
 
   it("is offered to somebody of the group that it requires", async () => {
-    const blocks = await shown(({ world, happen }) => {
-      world.actor = actorOf("bob", "approver", { groups: ["dba"] });
+    const blocks = await shown(({ fixture, happen }) => {
+      fixture.actor = actorOf("bob", "approver", { groups: ["dba"] });
       happen("R1", started("R1"), ...gateOpened({ groups: ["dba"] }));
     });
     expect(actionsOf(blocks)).toContain(ACTIONS.approve);
@@ -121,8 +121,8 @@ describe("many gates", () => {
 
 describe("what else waits", () => {
   it("is offered to a responder: work, and a step that failed", async () => {
-    const blocks = await shown(({ world, happen }) => {
-      world.actor = actorOf("carol", "responder");
+    const blocks = await shown(({ fixture, happen }) => {
+      fixture.actor = actorOf("carol", "responder");
       happen("R1", started("R1"), ...manualBegun());
       happen("R2", started("R2"), ...stuck());
     });
@@ -132,8 +132,8 @@ describe("what else waits", () => {
   });
 
   it("is only seen by a viewer", async () => {
-    const blocks = await shown(({ world, happen }) => {
-      world.actor = actorOf("carol", "viewer");
+    const blocks = await shown(({ fixture, happen }) => {
+      fixture.actor = actorOf("carol", "viewer");
       happen("R1", started("R1"), ...manualBegun());
     });
     expect(pageOf(blocks)).not.toContain("*Your turn*");
@@ -145,8 +145,8 @@ describe("what there is to know", () => {
   it("says which clusters are well, and what is wrong with the others", async () => {
     const page = async (view: ClusterStatusView | undefined) =>
       pageOf(
-        await shown(({ world }) => {
-          world.facts = view;
+        await shown(({ fixture }) => {
+          fixture.facts = view;
         }),
       );
     expect(await page(WELL)).toContain("*prod* :white_check_mark: Healthy · `vault-0` is active");
@@ -161,8 +161,8 @@ describe("what there is to know", () => {
   it("shows what a job reports, with its trouble", async () => {
     const common = { cluster: "prod", at: T0, maxAgeMs: DAY, why: undefined, newest: undefined } as const;
     const page = pageOf(
-      await shown(({ world }) => {
-        world.backups = [
+      await shown(({ fixture }) => {
+        fixture.backups = [
           { ...common, name: "paused", newest: { at: T0 }, state: "fresh", report: { trouble: "it is suspended" } },
           { ...common, name: "auto", state: "unknown", report: { trouble: "it failed: <!here>" } },
           { ...common, name: "new", state: "missing", report: { trouble: undefined } },
@@ -178,8 +178,8 @@ describe("what there is to know", () => {
     const common = { cluster: "prod", at: T0, maxAgeMs: DAY, why: undefined } as const;
     const newest = { at: T0, bytes: 1 };
     const page = pageOf(
-      await shown(({ world }) => {
-        world.backups = [
+      await shown(({ fixture }) => {
+        fixture.backups = [
           { ...common, name: "fresh-one", newest, state: "fresh" },
           { ...common, name: "unread", newest: undefined, state: "unknown", why: "no answer in 5s" },
           { ...common, name: "old-one", newest, state: "stale" },
@@ -202,8 +202,8 @@ describe("what there is to know", () => {
   it("shows the drills that are due and no other", async () => {
     const common = { everyMs: 90 * DAY, runbook: "sealed-node" };
     const page = pageOf(
-      await shown(({ world }) => {
-        world.drills = [
+      await shown(({ fixture }) => {
+        fixture.drills = [
           { ...common, title: "Due drill", lastAt: T0 - 91 * DAY, dueAt: T0 - DAY },
           { ...common, title: "Later drill", lastAt: T0, dueAt: T0 + 90 * DAY },
           { ...common, title: "Undated drill", lastAt: undefined, dueAt: undefined },
@@ -235,7 +235,7 @@ describe("the runbooks", () => {
   });
 
   it("are searched when they are many", async () => {
-    const blocks = await shown(({ world }) => fill(world.catalog, 200));
+    const blocks = await shown(({ fixture }) => fill(fixture.catalog, 200));
     expect(pageOf(blocks)).toContain('"type":"external_select"');
     expect(pageOf(blocks)).toContain("201 available");
   });
@@ -244,8 +244,8 @@ describe("the runbooks", () => {
     ["viewer", false],
     ["responder", true],
   ] as const)("are offered to a %s: %s", async (role: Role, offered) => {
-    const blocks = await shown(({ world }) => {
-      world.actor = actorOf("carol", role);
+    const blocks = await shown(({ fixture }) => {
+      fixture.actor = actorOf("carol", role);
     });
     expect(actionsOf(blocks).includes(ACTIONS.pickRunbook)).toBe(offered);
   });
@@ -263,15 +263,15 @@ function fill(catalog: Map<string, { runbook: Runbook }>, count: number): void {
 describe("a night with everything at once", () => {
   it("stays within Slack's limits with 200 waiting runs, 20 clusters and 200 runbooks of long text", async () => {
     const clusters = Array.from({ length: 20 }, (_, at) => ({ name: `cluster-${at}-${"x".repeat(60)}` }));
-    const given = homeWorld({ clusters: clusters as never });
-    const { world, keeper, item, published, happen } = given;
-    fill(world.catalog, 200);
-    world.facts = {
+    const given = homeFixture({ clusters: clusters as never });
+    const { fixture, keeper, item, published, happen } = given;
+    fill(fixture.catalog, 200);
+    fixture.facts = {
       ...SEALED,
       problems: Array.from({ length: 20 }, () => problemView("long ".repeat(100))),
       nodes: Array.from({ length: 7 }, (_, at) => nodeView(`${"node".repeat(15)}${at}`, "sealed")),
     };
-    world.backups = Array.from({ length: 40 }, (_, at) => ({
+    fixture.backups = Array.from({ length: 40 }, (_, at) => ({
       cluster: "prod",
       name: `backup-${at}`,
       at: T0,
@@ -280,7 +280,7 @@ describe("a night with everything at once", () => {
       state: "unknown" as const,
       why: "<&>".repeat(300),
     }));
-    world.drills = Array.from({ length: 40 }, (_, at) => ({
+    fixture.drills = Array.from({ length: 40 }, (_, at) => ({
       runbook: `runbook-${at}`,
       title: "&".repeat(140),
       everyMs: DAY,
@@ -307,7 +307,7 @@ describe("a broken runbook", () => {
   it("is named in Home with its position", async () => {
     const finding = { file: "notes.yaml", line: 3, column: 8, rule: "invalid-value", message: "no steps" };
     const broken = [{ id: "notes", file: "notes.yaml", alerts: [], findings: [finding] }];
-    const given = homeWorld({ files: { isLoaded: () => true, broken: () => broken } });
+    const given = homeFixture({ files: { isLoaded: () => true, broken: () => broken } });
     await keepHome(given.keeper, given.item());
     expect(pageOf(given.published[0]?.blocks ?? [])).toContain("`notes` cannot be started: `notes.yaml:3:8: no steps");
   });

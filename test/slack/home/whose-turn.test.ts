@@ -18,7 +18,7 @@ import {
   unknown,
   waiting,
 } from "../timeline.ts";
-import { actorOf } from "./home-world.ts";
+import { actorOf } from "./home-fixture.ts";
 
 function runOf(...events: readonly RunEvent[]): OpenRun {
   const run = replay([started("R1"), ...events]);

@@ -4,38 +4,38 @@ import type { Insight } from "../../../src/slack/insight.ts";
 import { factsOf } from "../fake-bot.ts";
 import { checked, finished, gateOpened, started } from "../timeline.ts";
 import { IS_SEALED } from "../status-views.ts";
-import { clusterOf, littleInsight, openWorld, textOf, type World } from "../world.ts";
+import { clusterOf, littleInsight, openBotFixture, textOf, type BotFixture } from "../fixture.ts";
 
 /** Types a command as alice and gives what she alone is shown. */
-async function typed(world: World, text: string, user = "U0ALICE"): Promise<string> {
-  const before = world.slack.ephemerals(user).length;
-  const delivery = await world.slack.as(user).slash("/vault", text);
+async function typed(fixture: BotFixture, text: string, user = "U0ALICE"): Promise<string> {
+  const before = fixture.slack.ephemerals(user).length;
+  const delivery = await fixture.slack.as(user).slash("/vault", text);
   expect(delivery).toEqual({ outcome: "acked", payload: {} });
-  await world.bot.idle();
-  const replies = world.slack.ephemerals(user).slice(before);
+  await fixture.bot.idle();
+  const replies = fixture.slack.ephemerals(user).slice(before);
   expect(replies).toHaveLength(1);
-  expect(world.slack.messages().filter((message) => message.text.includes("Status"))).toEqual([]);
+  expect(fixture.slack.messages().filter((message) => message.text.includes("Status"))).toEqual([]);
   return textOf(replies[0]);
 }
 
 describe("/vault", () => {
   it("lists what it can do, also for people without a role", async () => {
-    await using world = await openWorld();
-    for (const text of ["", "help"]) expect(await typed(world, text)).toContain("/vault status [cluster]");
-    expect(await typed(world, "help", "U0DAVE")).toContain("/vault whoami");
+    await using fixture = await openBotFixture();
+    for (const text of ["", "help"]) expect(await typed(fixture, text)).toContain("/vault status [cluster]");
+    expect(await typed(fixture, "help", "U0DAVE")).toContain("/vault whoami");
   });
 
   it("suggests the subcommand that was meant", async () => {
-    await using world = await openWorld();
-    expect(await typed(world, "stauts prod")).toContain("Did you mean `/vault status`?");
+    await using fixture = await openBotFixture();
+    expect(await typed(fixture, "stauts prod")).toContain("Did you mean `/vault status`?");
   });
 
   it("shows nothing of the clusters to people without a role, and says which role is needed", async () => {
-    await using world = await openWorld();
+    await using fixture = await openBotFixture();
     for (const text of ["status", "runbook", "runs", "runbook sealed-node prod vault-2"]) {
-      expect(await typed(world, text, "U0DAVE")).toContain("You need the role viewer");
+      expect(await typed(fixture, text, "U0DAVE")).toContain("You need the role viewer");
     }
-    expect(world.runs.started).toEqual([]);
+    expect(fixture.runs.started).toEqual([]);
   });
 
   it.each([
@@ -43,20 +43,20 @@ describe("/vault", () => {
     { name: "a key share", secret: "c0ffee".repeat(11), says: "rekey the cluster" },
     { name: "a Slack token", secret: "xoxp-canary-canary-canary", says: "revoke it in the app" },
   ])("refuses $name wherever it stands, never repeats it and never logs it", async ({ secret, says }) => {
-    await using world = await openWorld();
+    await using fixture = await openBotFixture();
     for (const text of [secret, `status ${secret}`, `runbook sealed-node prod vault-2 key=${secret}`])
-      expect(await typed(world, text)).toContain(says);
-    expect(`${world.logs.join("\n")}${JSON.stringify(world.slack.payloads())}`).not.toContain(secret);
-    expect(world.runs.started).toEqual([]);
+      expect(await typed(fixture, text)).toContain(says);
+    expect(`${fixture.logs.join("\n")}${JSON.stringify(fixture.slack.payloads())}`).not.toContain(secret);
+    expect(fixture.runs.started).toEqual([]);
   });
 
   it("says so when something fails that nobody foresaw", async () => {
-    await using world = await openWorld({
+    await using fixture = await openBotFixture({
       identify: () => {
         throw new Error("the list of people is broken");
       },
     });
-    expect(await typed(world, "status")).toContain("Something failed here");
+    expect(await typed(fixture, "status")).toContain("Something failed here");
   });
 });
 
@@ -69,8 +69,8 @@ const insight: Insight = {
 
 describe("/vault status", () => {
   it("shows every node of every cluster, to the person alone", async () => {
-    await using world = await openWorld({ insight });
-    const text = await typed(world, "status");
+    await using fixture = await openBotFixture({ insight });
+    const text = await typed(fixture, "status");
     for (const part of [
       "*prod*",
       "*staging* :grey_question:",
@@ -83,16 +83,16 @@ describe("/vault status", () => {
   });
 
   it("shows one cluster, and suggests the one that was meant", async () => {
-    await using world = await openWorld({ insight });
-    expect(await typed(world, "status prod")).not.toContain("*staging*");
-    expect(await typed(world, "status pord")).toContain("Did you mean `prod`?");
+    await using fixture = await openBotFixture({ insight });
+    expect(await typed(fixture, "status prod")).not.toContain("*staging*");
+    expect(await typed(fixture, "status pord")).toContain("Did you mean `prod`?");
   });
 });
 
 describe("/vault runbook", () => {
   it("lists the runbooks with a button each", async () => {
-    await using world = await openWorld();
-    const text = await typed(world, "runbook");
+    await using fixture = await openBotFixture();
+    const text = await typed(fixture, "runbook");
     expect(text).toContain("*A node is sealed*");
     expect(text).toContain("Start…");
   });
@@ -102,10 +102,10 @@ describe("/vault runbook", () => {
     "runbook sealed-node node=vault-2 cluster=prod",
     "runbook sealed-node vault-2 cluster=prod",
   ])("starts at once when every input is given: %s", async (text) => {
-    await using world = await openWorld();
-    world.runs.answerStart = () => ({ ok: true, runId: "R7" });
-    expect(await typed(world, text)).toContain("Started run `R7`");
-    expect(world.runs.started).toEqual([
+    await using fixture = await openBotFixture();
+    fixture.runs.answerStart = () => ({ ok: true, runId: "R7" });
+    expect(await typed(fixture, text)).toContain("Started run `R7`");
+    expect(fixture.runs.started).toEqual([
       {
         runbook: "sealed-node",
         inputs: { cluster: "prod", node: "vault-2" },
@@ -116,17 +116,17 @@ describe("/vault runbook", () => {
   });
 
   it("asks for missing inputs in a form, and starts with all of them", async () => {
-    await using world = await openWorld();
-    world.runs.answerStart = () => ({ ok: true, runId: "R7" });
-    await world.slack.as("U0ALICE").slash("/vault", "runbook sealed-node");
-    await world.slack.waitForView("U0ALICE", VIEWS.startRun);
-    await world.slack
+    await using fixture = await openBotFixture();
+    fixture.runs.answerStart = () => ({ ok: true, runId: "R7" });
+    await fixture.slack.as("U0ALICE").slash("/vault", "runbook sealed-node");
+    await fixture.slack.waitForView("U0ALICE", VIEWS.startRun);
+    await fixture.slack
       .as("U0ALICE")
       .submit(VIEWS.startRun, { "sealwatch.input.cluster": "prod", "sealwatch.input.node": "vault-1" });
-    await world.bot.idle();
-    expect(world.runs.started).toEqual([expect.objectContaining({ inputs: { cluster: "prod", node: "vault-1" } })]);
+    await fixture.bot.idle();
+    expect(fixture.runs.started).toEqual([expect.objectContaining({ inputs: { cluster: "prod", node: "vault-1" } })]);
     expect(
-      world.slack
+      fixture.slack
         .ephemerals("U0ALICE")
         .map((held) => held.text)
         .join(),
@@ -134,19 +134,19 @@ describe("/vault runbook", () => {
   });
 
   it("keeps the form open with the run service's reason while it refuses", async () => {
-    await using world = await openWorld();
-    world.runs.answerStart = () => ({ ok: false, why: "vault-s0 is not a node of prod", code: "role" });
-    await world.slack.as("U0ALICE").slash("/vault", "runbook sealed-node prod");
-    await world.slack.waitForView("U0ALICE", VIEWS.startRun);
-    const outcome = await world.slack.as("U0ALICE").submit(VIEWS.startRun, { "sealwatch.input.node": "vault-2" });
+    await using fixture = await openBotFixture();
+    fixture.runs.answerStart = () => ({ ok: false, why: "vault-s0 is not a node of prod", code: "role" });
+    await fixture.slack.as("U0ALICE").slash("/vault", "runbook sealed-node prod");
+    await fixture.slack.waitForView("U0ALICE", VIEWS.startRun);
+    const outcome = await fixture.slack.as("U0ALICE").submit(VIEWS.startRun, { "sealwatch.input.node": "vault-2" });
     expect(outcome).toEqual({ outcome: "errors", errors: { [BLOCKS.runHow]: "vault-s0 is not a node of prod" } });
   });
 
   it("asks for nothing that has only one answer", async () => {
-    await using world = await openWorld({ clusters: [clusterOf("prod", ["vault-0", "vault-2"])] });
-    world.runs.answerStart = () => ({ ok: true, runId: "R7" });
-    await typed(world, "runbook sealed-node node=vault-2");
-    expect(world.runs.started).toEqual([expect.objectContaining({ inputs: { cluster: "prod", node: "vault-2" } })]);
+    await using fixture = await openBotFixture({ clusters: [clusterOf("prod", ["vault-0", "vault-2"])] });
+    fixture.runs.answerStart = () => ({ ok: true, runId: "R7" });
+    await typed(fixture, "runbook sealed-node node=vault-2");
+    expect(fixture.runs.started).toEqual([expect.objectContaining({ inputs: { cluster: "prod", node: "vault-2" } })]);
   });
 
   it.each([
@@ -155,32 +155,32 @@ describe("/vault runbook", () => {
     { text: "runbook sealed-node prod vault-2 nodes=x", says: "Did you mean `node`?" },
     { text: "runbook sealed-node prod vault-2 more", says: "one word too many" },
   ])("refuses and helps: /vault $text", async ({ text, says }) => {
-    await using world = await openWorld();
-    expect(await typed(world, text)).toContain(says);
-    expect(world.runs.started).toEqual([]);
+    await using fixture = await openBotFixture();
+    expect(await typed(fixture, text)).toContain(says);
+    expect(fixture.runs.started).toEqual([]);
   });
 
   it("explains why the run service does not start it", async () => {
-    await using world = await openWorld();
-    world.runs.answerStart = () => ({ ok: false, why: "starting needs the role responder", code: "role" });
-    expect(await typed(world, "runbook sealed-node prod vault-2", "U0CAROL")).toContain("needs the role responder");
+    await using fixture = await openBotFixture();
+    fixture.runs.answerStart = () => ({ ok: false, why: "starting needs the role responder", code: "role" });
+    expect(await typed(fixture, "runbook sealed-node prod vault-2", "U0CAROL")).toContain("needs the role responder");
   });
 });
 
 describe("/vault runs", () => {
   it("lists open runs and those that ended, with their pages", async () => {
-    await using world = await openWorld();
-    world.runs.append("R1", started("R1"), ...checked(), finished());
-    world.runs.append("R2", started("R2"), ...gateOpened());
-    await world.bot.idle();
-    const text = await typed(world, "runs");
+    await using fixture = await openBotFixture();
+    fixture.runs.append("R1", started("R1"), ...checked(), finished());
+    fixture.runs.append("R2", started("R2"), ...gateOpened());
+    await fixture.bot.idle();
+    const text = await typed(fixture, "runs");
     expect(text).toContain("<https://sealwatch.example/runs/R2|R2>");
     expect(text).toContain("Approve: Make the leader step down");
     expect(text).toContain("vault-2 serves again.");
   });
 
   it("says what to do when there are none", async () => {
-    await using world = await openWorld();
-    expect(await typed(world, "runs")).toContain("There are no runs yet");
+    await using fixture = await openBotFixture();
+    expect(await typed(fixture, "runs")).toContain("There are no runs yet");
   });
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import type { AlertGroup } from "../../../src/runs/runner/ports.ts";
 import { ALERT, alertGroup, gateOpened, started } from "../timeline.ts";
-import { byKey } from "../world.ts";
+import { byKey } from "../fixture.ts";
 import { mostWithin, openPress } from "./press.ts";
 
 const SEVERITIES = ["info", "warning", "critical", undefined] as const;
@@ -18,15 +18,15 @@ function storm(): readonly AlertGroup[] {
 
 describe("five hundred alerts at once", () => {
   it("have one card each, those that wake people first, within Slack's rate limit, and a gate goes before all of them", async () => {
-    await using world = await openPress();
+    await using fixture = await openPress();
     const groups = storm();
-    for (const group of groups) await world.alert(group);
-    await world.time.pass(60_000);
-    const requestedAt = world.time.clock.now();
-    world.runs.append("R1", started("R1"), ...gateOpened());
-    await world.idle();
+    for (const group of groups) await fixture.alert(group);
+    await fixture.time.pass(60_000);
+    const requestedAt = fixture.time.clock.now();
+    fixture.runs.append("R1", started("R1"), ...gateOpened());
+    await fixture.idle();
 
-    const cards = world.slack.messages().filter(({ text }) => text.startsWith("Firing"));
+    const cards = fixture.slack.messages().filter(({ text }) => text.startsWith("Firing"));
     expect(cards).toHaveLength(500);
     expect(new Set(cards.map(({ text }) => /Storm\d+/u.exec(text)?.[0])).size).toBe(500);
     const numbers = cards.map(({ text }) => Number(/Storm(\d+)/u.exec(text)?.[1]));
@@ -40,10 +40,10 @@ describe("five hundred alerts at once", () => {
     const inOrder = critical.toSorted((left, right) => left - right);
     expect(critical.filter((number, index) => Math.abs(inOrder.indexOf(number) - index) > 2)).toEqual([]);
 
-    expect(world.slack.calls().filter(({ error }) => error !== undefined)).toEqual([]);
-    expect(mostWithin(world.calls, "post", 10_000)).toBeLessThanOrEqual(15);
-    const question = world.calls.find(({ about }) => about.includes("/gate:"));
+    expect(fixture.slack.calls().filter(({ error }) => error !== undefined)).toEqual([]);
+    expect(mostWithin(fixture.calls, "post", 10_000)).toBeLessThanOrEqual(15);
+    const question = fixture.calls.find(({ about }) => about.includes("/gate:"));
     expect((question?.at ?? Number.POSITIVE_INFINITY) - requestedAt).toBeLessThanOrEqual(2000);
-    expect(world.slack.messages().filter(byKey("run:R1/gate:step_down.1"))).toHaveLength(1);
+    expect(fixture.slack.messages().filter(byKey("run:R1/gate:step_down.1"))).toHaveLength(1);
   }, 120_000);
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { KEYS } from "../../../src/slack/ids.ts";
 import { checked, finished, started } from "../timeline.ts";
-import { byKey, textOf } from "../world.ts";
+import { byKey, textOf } from "../fixture.ts";
 import { openPress } from "./press.ts";
 
 const HOURS = 2 * 3_600_000;

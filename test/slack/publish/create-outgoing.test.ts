@@ -8,7 +8,7 @@ import type { Outgoing } from "../../../src/slack/outgoing.ts";
 import { createOutgoing, type OutgoingOptions } from "../../../src/slack/publish/create-outgoing.ts";
 import { sortSlackError } from "../../../src/slack/web-client.ts";
 import { USERS } from "../memory.ts";
-import { APP_TOKEN, BOT_TOKEN, CHANNEL } from "../world.ts";
+import { APP_TOKEN, BOT_TOKEN, CHANNEL } from "../fixture.ts";
 
 const USER_TOKEN = "xoxp-000000000000-made-up-canary";
 const CANARY = "hvs.madeupmadeupmadeupmadeupcanary";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import type { Attachments } from "../../../src/slack/publish/attachments.ts";
 import { runbook, started, T0 } from "../timeline.ts";
-import { byKey, textOf } from "../world.ts";
+import { byKey, textOf } from "../fixture.ts";
 import { openPress } from "./press.ts";
 
 const LONG = "a line of the log\n".repeat(400);
@@ -40,29 +40,29 @@ function slow(readyAfter: number): Attachments & { asked: number; refusals: numb
 describe("a message with a file or image", () => {
   it("goes out without waiting, and gets it when it is there, although its text never changes", async () => {
     const attachments = slow(2);
-    await using world = await openPress({ publisher: { attachments } });
-    world.runs.append("R1", started("R1"), ...checkedLong);
-    await world.idle();
+    await using fixture = await openPress({ publisher: { attachments } });
+    fixture.runs.append("R1", started("R1"), ...checkedLong);
+    await fixture.idle();
     expect(attachments.asked).toBe(3);
-    expect(world.slack.messages().filter(byKey(STEP))).toHaveLength(1);
-    expect(world.slack.messages().find(byKey(STEP))?.edits).toBe(2);
-    expect(textOf(world.slack.messages().find(byKey(STEP)))).toContain("(with its file)");
-    expect(world.time.clock.now() - T0).toBeGreaterThanOrEqual(8000);
-    world.runs.append("R1", { type: "Said", at: T0 + 3000, text: "A word.", by: undefined });
-    await world.idle();
+    expect(fixture.slack.messages().filter(byKey(STEP))).toHaveLength(1);
+    expect(fixture.slack.messages().find(byKey(STEP))?.edits).toBe(2);
+    expect(textOf(fixture.slack.messages().find(byKey(STEP)))).toContain("(with its file)");
+    expect(fixture.time.clock.now() - T0).toBeGreaterThanOrEqual(8000);
+    fixture.runs.append("R1", { type: "Said", at: T0 + 3000, text: "A word.", by: undefined });
+    await fixture.idle();
     expect(attachments.asked).toBe(3);
   });
 
   it("goes out without it when slack refuses it, and is left so when there is no other way", async () => {
     const attachments = slow(0);
-    await using world = await openPress({ publisher: { attachments } });
-    world.runs.append("R1", started("R1"));
-    await world.idle();
-    world.slack.failNext("chat.postMessage", { error: "invalid_blocks" });
-    world.runs.append("R1", ...checkedLong);
-    await world.idle();
+    await using fixture = await openPress({ publisher: { attachments } });
+    fixture.runs.append("R1", started("R1"));
+    await fixture.idle();
+    fixture.slack.failNext("chat.postMessage", { error: "invalid_blocks" });
+    fixture.runs.append("R1", ...checkedLong);
+    await fixture.idle();
     expect(attachments.refusals).toBe(1);
-    expect(textOf(world.slack.messages().find(byKey(STEP)))).not.toContain("(with its file)");
-    expect(world.slack.messages().find(byKey(STEP))?.edits).toBe(0);
+    expect(textOf(fixture.slack.messages().find(byKey(STEP)))).not.toContain("(with its file)");
+    expect(fixture.slack.messages().find(byKey(STEP))?.edits).toBe(0);
   });
 });

@@ -2,7 +2,7 @@ import { FailureError } from "../../../src/lib/failure.ts";
 import type { Outgoing } from "../../../src/slack/outgoing.ts";
 import type { PublisherOptions } from "../../../src/slack/publish/publisher.ts";
 
-/** What of a publisher's world a process that died can no longer reach. */
+/** The publisher's dependencies that a dead process can no longer reach. */
 type Reach = Pick<PublisherOptions, "messages" | "outbox" | "lock"> & {
   readonly outgoing: Pick<Outgoing, "post" | "update" | "findKeys" | "whoAmI" | "permalink">;
 };
@@ -17,10 +17,10 @@ export type Mortal = {
 };
 
 /**
- * Makes the world of a process that dies at its `diesAt`th call of the stores or of Slack: before the call, or after it was made and before
- * its answer came. What a dead process asks is never answered, and it gives nothing back.
+ * Wraps the dependencies of a process that dies at its `diesAt`th call to the stores or Slack: before the call, or
+ * between the call and its response. A dead process's calls never resolve, and it releases nothing.
  */
-export function mortal(world: Reach, diesAt: number, after: boolean): Mortal {
+export function mortal(dependencies: Reach, diesAt: number, after: boolean): Mortal {
   let calls = 0;
   let dead = false;
   let locked = false;
@@ -42,7 +42,7 @@ export function mortal(world: Reach, diesAt: number, after: boolean): Mortal {
     });
     return dead ? await never() : value;
   };
-  const { messages, outbox, lock, outgoing } = world;
+  const { messages, outbox, lock, outgoing } = dependencies;
   return {
     isDead: () => dead,
     kill: () => void (dead = true),

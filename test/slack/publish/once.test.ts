@@ -2,7 +2,7 @@ import { describe, expect, it } from "@jest/globals";
 import { alertId } from "../../../src/alerting/records/read-alerts.ts";
 import { KEYS } from "../../../src/slack/ids.ts";
 import { checked, alertGroup, noted, GROUP_KEY, started, T0 } from "../timeline.ts";
-import { byKey, until } from "../world.ts";
+import { byKey, until } from "../fixture.ts";
 import { mortal } from "./mortal.ts";
 import { keysOf, openPress, untilSender } from "./press.ts";
 
@@ -12,96 +12,96 @@ describe("a message is posted once", () => {
   it("when the plan of a run, which includes its alert's messages, takes longer than posting them", async () => {
     // A run's plan waits half a second for facts that do not come.
     const insight = { cluster: async () => await new Promise<never>(() => {}) };
-    await using world = await openPress({ publisher: { insight } });
-    await world.alert(alertGroup());
-    world.runs.append("R1", started("R1", ALERT_ORIGIN));
-    await world.idle();
-    await world.alert(alertGroup("resolved"));
-    world.runs.append("R1", ...noted());
-    await world.idle();
+    await using fixture = await openPress({ publisher: { insight } });
+    await fixture.alert(alertGroup());
+    fixture.runs.append("R1", started("R1", ALERT_ORIGIN));
+    await fixture.idle();
+    await fixture.alert(alertGroup("resolved"));
+    fixture.runs.append("R1", ...noted());
+    await fixture.idle();
     const resolved = KEYS.alertResolved(await alertId(GROUP_KEY), alertGroup().startsAt);
-    expect(world.slack.messages().filter(byKey(resolved))).toHaveLength(1);
+    expect(fixture.slack.messages().filter(byKey(resolved))).toHaveLength(1);
   });
 
   it("when its response was lost, and the alert began anew before anybody could look for it", async () => {
-    await using world = await openPress({ still: true });
-    const first = mortal(world, Number.POSITIVE_INFINITY, false);
-    const dying = world.another(first.reach);
+    await using fixture = await openPress({ still: true });
+    const first = mortal(fixture, Number.POSITIVE_INFINITY, false);
+    const dying = fixture.another(first.reach);
     dying.start();
     await untilSender(dying);
-    world.slack.failNext("chat.postMessage", "drop-after-effect");
-    await world.alert(alertGroup());
-    await until(() => world.slack.messages().length === 1);
+    fixture.slack.failNext("chat.postMessage", "drop-after-effect");
+    await fixture.alert(alertGroup());
+    await until(() => fixture.slack.messages().length === 1);
     first.kill();
-    await world.time.pass(10 * 60_000);
-    await world.alert(alertGroup("firing", { startsAt: T0 + 9 * 60_000 }));
-    world.publisher.start();
-    await untilSender(world.publisher);
-    await world.idle();
-    expect(keysOf(world.slack)).toEqual([KEYS.alertCard(await alertId(GROUP_KEY))]);
+    await fixture.time.pass(10 * 60_000);
+    await fixture.alert(alertGroup("firing", { startsAt: T0 + 9 * 60_000 }));
+    fixture.publisher.start();
+    await untilSender(fixture.publisher);
+    await fixture.idle();
+    expect(keysOf(fixture.slack)).toEqual([KEYS.alertCard(await alertId(GROUP_KEY))]);
   });
 
   it("when its response was lost, and its cluster got another channel before anybody could look for it", async () => {
-    await using world = await openPress({ still: true, slack: { channels: [{ id: "C0PROD", name: "vault-prod" }] } });
-    const first = mortal(world, Number.POSITIVE_INFINITY, false);
-    const dying = world.another(first.reach);
+    await using fixture = await openPress({ still: true, slack: { channels: [{ id: "C0PROD", name: "vault-prod" }] } });
+    const first = mortal(fixture, Number.POSITIVE_INFINITY, false);
+    const dying = fixture.another(first.reach);
     dying.start();
     await untilSender(dying);
-    world.slack.failNext("chat.postMessage", "drop-after-effect");
-    await world.alert(alertGroup());
-    await until(() => world.slack.messages().length === 1);
+    fixture.slack.failNext("chat.postMessage", "drop-after-effect");
+    await fixture.alert(alertGroup());
+    await until(() => fixture.slack.messages().length === 1);
     first.kill();
-    await world.time.pass(10_000);
-    const moved = world.another({ channelOf: () => "C0PROD" });
+    await fixture.time.pass(10_000);
+    const moved = fixture.another({ channelOf: () => "C0PROD" });
     moved.start();
     await untilSender(moved);
-    await world.alert(alertGroup("resolved"));
+    await fixture.alert(alertGroup("resolved"));
     await moved.idle();
-    const [card, resolved, ...others] = world.slack.messages();
+    const [card, resolved, ...others] = fixture.slack.messages();
     expect(others).toEqual([]);
     expect(resolved?.threadTs).toBe(card?.ts);
     await moved.stop();
   });
 
   it("when its response was lost, and its thread's card was replaced before anybody could look for it", async () => {
-    await using world = await openPress();
-    world.runs.append("R1", started("R1"));
-    await world.idle();
-    world.slack.failNext("chat.postMessage", "drop-after-effect");
-    world.slack.failNext("conversations.replies", { status: 429, retryAfter: 5 });
-    world.slack.failNext("chat.update", { error: "edit_window_closed" });
-    world.runs.append("R1", ...checked(), ...noted());
-    await world.idle();
-    expect(world.slack.messages().filter(byKey("run:R1/card"))).toHaveLength(2);
-    expect(world.slack.messages().filter(byKey("run:R1/note:0"))).toHaveLength(1);
+    await using fixture = await openPress();
+    fixture.runs.append("R1", started("R1"));
+    await fixture.idle();
+    fixture.slack.failNext("chat.postMessage", "drop-after-effect");
+    fixture.slack.failNext("conversations.replies", { status: 429, retryAfter: 5 });
+    fixture.slack.failNext("chat.update", { error: "edit_window_closed" });
+    fixture.runs.append("R1", ...checked(), ...noted());
+    await fixture.idle();
+    expect(fixture.slack.messages().filter(byKey("run:R1/card"))).toHaveLength(2);
+    expect(fixture.slack.messages().filter(byKey("run:R1/note:0"))).toHaveLength(1);
   });
 
   it("when a card was deleted, and Slack says so of one of its threads after another card is there", async () => {
-    await using world = await openPress({ still: true });
+    await using fixture = await openPress({ still: true });
     const late = Promise.withResolvers<void>();
-    const post: typeof world.outgoing.post = async (location, keys, ...rest) => {
+    const post: typeof fixture.outgoing.post = async (location, keys, ...rest) => {
       try {
-        return await world.outgoing.post(location, keys, ...rest);
+        return await fixture.outgoing.post(location, keys, ...rest);
       } catch (error) {
         if (keys.includes("run:R2/note:0")) await late.promise;
         throw error;
       }
     };
-    const publisher = world.another({ outgoing: { ...world.outgoing, post } });
+    const publisher = fixture.another({ outgoing: { ...fixture.outgoing, post } });
     publisher.start();
-    await world.alert(alertGroup());
-    for (const id of ["R1", "R2"]) world.runs.append(id, started(id, ALERT_ORIGIN));
+    await fixture.alert(alertGroup());
+    for (const id of ["R1", "R2"]) fixture.runs.append(id, started(id, ALERT_ORIGIN));
     await publisher.idle();
     // Slack takes both of the next replies at once.
-    await world.time.pass(10_000);
+    await fixture.time.pass(10_000);
     const card = byKey(KEYS.alertCard(await alertId(GROUP_KEY)));
-    world.slack.deleteMessage(world.slack.messages().find(card)?.ts ?? "");
-    for (const id of ["R1", "R2"]) world.runs.append(id, ...noted());
-    await until(() => world.slack.messages().some(byKey("run:R1/note:0")));
+    fixture.slack.deleteMessage(fixture.slack.messages().find(card)?.ts ?? "");
+    for (const id of ["R1", "R2"]) fixture.runs.append(id, ...noted());
+    await until(() => fixture.slack.messages().some(byKey("run:R1/note:0")));
     late.resolve();
     await publisher.idle();
-    expect(world.slack.messages().filter(card)).toHaveLength(1);
-    expect(world.slack.messages().filter(byKey("run:R2/note:0"))).toHaveLength(1);
+    expect(fixture.slack.messages().filter(card)).toHaveLength(1);
+    expect(fixture.slack.messages().filter(byKey("run:R2/note:0"))).toHaveLength(1);
     await publisher.stop();
   });
 });

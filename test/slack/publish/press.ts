@@ -12,7 +12,7 @@ import { approversWithIds } from "../render/render.ts";
 import { memoryAlerts, memoryMessages, memoryRuns, USERS } from "../memory.ts";
 import { runbook, T0 } from "../timeline.ts";
 import { virtualTime, type VirtualTime } from "../virtual-time.ts";
-import { APP_TOKEN, BOT_TOKEN, CHANNEL, littleInsight, until } from "../world.ts";
+import { APP_TOKEN, BOT_TOKEN, CHANNEL, littleInsight, until } from "../fixture.ts";
 
 /** A call of the Web API as it was made: which, about what (keys of a post, ts of an edit), and when by the one clock. */
 export type Call = {

@@ -21,7 +21,7 @@ import {
   stuck,
   T0,
 } from "../timeline.ts";
-import { buttonsOf, byKey, littleInsight } from "../world.ts";
+import { buttonsOf, byKey, littleInsight } from "../fixture.ts";
 import { mortal, type Mortal } from "./mortal.ts";
 import { keysOf, openPress, type Press } from "./press.ts";
 
@@ -88,15 +88,15 @@ type Replica = { readonly process: Mortal; readonly publisher: Publisher };
 
 /** Two replicas, each of which is followed by another when it is over. */
 function replicas(
-  world: Press,
+  fixture: Press,
   deaths: readonly { readonly at: number; readonly after: boolean }[],
   insight: typeof littleInsight | typeof UNRESPONSIVE,
 ) {
   let born = 0;
   const birth = (): Replica => {
     const { at, after } = deaths[born++] ?? { at: Number.POSITIVE_INFINITY, after: false };
-    const process = mortal(world, at, after);
-    const publisher = world.another({ ...process.reach, insight, logger: silentLogger });
+    const process = mortal(fixture, at, after);
+    const publisher = fixture.another({ ...process.reach, insight, logger: silentLogger });
     publisher.start();
     return { process, publisher };
   };
@@ -108,34 +108,34 @@ function replicas(
   };
 }
 
-async function live(world: Press, moves: readonly Move[], both: ReturnType<typeof replicas>): Promise<void> {
+async function live(fixture: Press, moves: readonly Move[], both: ReturnType<typeof replicas>): Promise<void> {
   const progress = [0, 0, 0, 0];
   for (const each of moves) {
     both.bury();
-    if (each.type === "pass") await world.time.pass(each.ms);
-    if (each.type === "fault") world.slack.failNext(each.method, each.fault);
+    if (each.type === "pass") await fixture.time.pass(each.ms);
+    if (each.type === "fault") fixture.slack.failNext(each.method, each.fault);
     if (each.type === "down") {
-      world.slack.down();
-      await world.time.pass(each.ms);
-      world.slack.up();
+      fixture.slack.down();
+      await fixture.time.pass(each.ms);
+      fixture.slack.up();
     }
     if (each.type === "change") {
       const id = `R${each.run}`;
-      const at = world.time.clock.now();
+      const at = fixture.time.clock.now();
       const next = SCRIPT[progress[each.run] ?? 0];
       // An alert is stored before a run starts for it.
-      if (RUNS_FROM_ALERT.has(id) && !world.alerts.all.has(GROUP_KEY)) await world.alert(alertGroup());
+      if (RUNS_FROM_ALERT.has(id) && !fixture.alerts.all.has(GROUP_KEY)) await fixture.alert(alertGroup());
       const isOpen = (progress[each.run] ?? 0) > 0 && next !== undefined;
-      if (each.note && isOpen) world.runs.append(id, { type: "Said", at, text: `${id} at ${at}`, by: undefined });
+      if (each.note && isOpen) fixture.runs.append(id, { type: "Said", at, text: `${id} at ${at}`, by: undefined });
       else if (next !== undefined) {
-        world.runs.append(id, ...next(id));
+        fixture.runs.append(id, ...next(id));
         progress[each.run] = (progress[each.run] ?? 0) + 1;
       }
     }
     if (each.type === "alert") {
-      const at = world.time.clock.now();
+      const at = fixture.time.clock.now();
       const change = each.fires ? { startsAt: at, receivedAt: at } : { receivedAt: at };
-      await world.alert(alertGroup(each.fires ? "firing" : "resolved", change));
+      await fixture.alert(alertGroup(each.fires ? "firing" : "resolved", change));
     }
     if (each.type === "crash") both.living[each.which]?.process.kill();
     if (each.type === "stop") {
@@ -147,33 +147,33 @@ async function live(world: Press, moves: readonly Move[], both: ReturnType<typeo
     if (each.type === "cut-off") {
       const process = both.living[each.which]?.process;
       process?.lockAnswers(false);
-      await world.time.pass(8000);
+      await fixture.time.pass(8000);
       process?.lockAnswers(true);
     }
   }
 }
 
 /** Everybody is gone but one, and nothing fails any more. */
-async function end(world: Press, both: ReturnType<typeof replicas>): Promise<void> {
+async function end(fixture: Press, both: ReturnType<typeof replicas>): Promise<void> {
   for (const { process } of both.living) process.kill();
-  await world.time.pass(10_000);
-  world.publisher.start();
-  await world.time.pass(60_000);
-  await world.publisher.idle();
+  await fixture.time.pass(10_000);
+  fixture.publisher.start();
+  await fixture.time.pass(60_000);
+  await fixture.publisher.idle();
 }
 
-async function wantedOf(world: Press, id: string) {
-  const loaded = await world.runs.get(id);
+async function wantedOf(fixture: Press, id: string) {
+  const loaded = await fixture.runs.get(id);
   if (loaded === undefined) return [];
-  const { clock } = world.time;
-  const records = new Map((await world.messages.list(KEYS.run(id))).map((record) => [record.key, record]));
+  const { clock } = fixture.time;
+  const records = new Map((await fixture.messages.list(KEYS.run(id))).map((record) => [record.key, record]));
   const rendering = {
     externalUrl: "https://sealwatch.example",
     steps: "classic" as const,
     approversOf: async () => approversWithIds("U0BOB"),
     facts: async () => undefined,
     waits: { remindAfterMs: 5 * 60_000, escalateAfterMs: 15 * 60_000, escalateTo: undefined },
-    permalink: world.outgoing.permalink,
+    permalink: fixture.outgoing.permalink,
     clock,
     logger: silentLogger,
   };
@@ -188,29 +188,29 @@ describe("publishers that crash, lose their lock and meet every fault of slack",
         fc.array(death, { maxLength: 6 }),
         fc.constantFrom(littleInsight, UNRESPONSIVE),
         async (moves, deaths, insight) => {
-          await using world = await openPress({ still: true });
-          const both = replicas(world, deaths, insight);
-          await live(world, moves, both);
-          await end(world, both);
-          const keys = keysOf(world.slack);
+          await using fixture = await openPress({ still: true });
+          const both = replicas(fixture, deaths, insight);
+          await live(fixture, moves, both);
+          await end(fixture, both);
+          const keys = keysOf(fixture.slack);
           expect(keys.toSorted()).toEqual([...new Set(keys)].toSorted());
           const expectedKeys = new Set<string>();
           for (const id of ["R0", "R1", "R2", "R3"])
-            for (const wanted of await wantedOf(world, id)) {
+            for (const wanted of await wantedOf(fixture, id)) {
               expectedKeys.add(wanted.key);
-              const shown = world.slack
+              const shown = fixture.slack
                 .messages()
                 .find(({ metadata }) => JSON.stringify(metadata ?? {}).includes(`"key":"${wanted.key}"`));
               expect(shown?.text ?? `nothing under ${wanted.key}`).toContain(fitted(wanted).text);
             }
-          const group = world.alerts.all.get(GROUP_KEY);
-          const alertCards = world.slack.messages().filter(byKey(KEYS.alertCard(await alertId(GROUP_KEY))));
+          const group = fixture.alerts.all.get(GROUP_KEY);
+          const alertCards = fixture.slack.messages().filter(byKey(KEYS.alertCard(await alertId(GROUP_KEY))));
           const isSaid = [...RUNS_FROM_ALERT].some((id) => expectedKeys.has(KEYS.runCard(id)));
           if (group !== undefined && (isSaid || group.status === "firing")) expect(alertCards).toHaveLength(1);
           for (const card of alertCards)
             expect(card.text).toMatch(group?.status === "firing" ? /^Firing/u : /^Resolved/u);
           expectedKeys.add(KEYS.alertCard(await alertId(GROUP_KEY)));
-          const closed = world.slack
+          const closed = fixture.slack
             .messages()
             .filter(({ metadata }) => !expectedKeys.has(/"key":"([^"]+)"/u.exec(JSON.stringify(metadata))?.[1] ?? ""));
           // The reply about an alert that fires again keeps its button.

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { KEYS } from "../../../src/slack/ids.ts";
 import { alertGroup, bob, noted, finished, gateOpened, GROUP_KEY, started, stuck, T0 } from "../timeline.ts";
-import { buttonsOf, byKey, textOf } from "../world.ts";
+import { buttonsOf, byKey, textOf } from "../fixture.ts";
 import { keysOf, openPress } from "./press.ts";
 
 const GATE = "run:R1/gate:step_down.1";
@@ -11,45 +11,45 @@ describe("a message that can be edited no more", () => {
   it.each(["edit_window_closed", "cant_update_message", "block_mismatch"])(
     "is said again, and the old one is given up (%s)",
     async (error) => {
-      await using world = await openPress();
-      world.runs.append("R1", started("R1"), ...gateOpened());
-      await world.idle();
-      const old = world.slack.messages().find(byKey(GATE));
-      world.slack.failNext("chat.update", { error });
-      world.slack.failNext("chat.update", { error });
-      world.runs.append("R1", VOTED, { type: "GateAgreed", at: T0 + 9000, gate: "step_down.1" });
-      await world.idle();
-      const said = world.slack.messages().filter(byKey(GATE));
+      await using fixture = await openPress();
+      fixture.runs.append("R1", started("R1"), ...gateOpened());
+      await fixture.idle();
+      const old = fixture.slack.messages().find(byKey(GATE));
+      fixture.slack.failNext("chat.update", { error });
+      fixture.slack.failNext("chat.update", { error });
+      fixture.runs.append("R1", VOTED, { type: "GateAgreed", at: T0 + 9000, gate: "step_down.1" });
+      await fixture.idle();
+      const said = fixture.slack.messages().filter(byKey(GATE));
       expect(said).toHaveLength(2);
       expect(said[0]?.ts).toBe(old?.ts);
       expect(textOf(said[1])).toContain("approved by bob");
-      expect((await world.messages.get(GATE))?.ts).toBe(said[1]?.ts);
+      expect((await fixture.messages.get(GATE))?.ts).toBe(said[1]?.ts);
     },
   );
 
   it("is not found again in place of the new one when the outcome of that post is unclear", async () => {
-    await using world = await openPress();
-    world.runs.append("R1", started("R1"), ...gateOpened());
-    await world.idle();
-    world.slack.failNext("chat.update", { error: "edit_window_closed" });
-    world.slack.failNext("chat.update", { error: "edit_window_closed" });
-    world.slack.failNext("chat.postMessage", { status: 500 });
-    world.runs.append("R1", VOTED, { type: "GateAgreed", at: T0 + 9000, gate: "step_down.1" });
-    await world.idle();
-    const said = world.slack.messages().filter(byKey(GATE));
+    await using fixture = await openPress();
+    fixture.runs.append("R1", started("R1"), ...gateOpened());
+    await fixture.idle();
+    fixture.slack.failNext("chat.update", { error: "edit_window_closed" });
+    fixture.slack.failNext("chat.update", { error: "edit_window_closed" });
+    fixture.slack.failNext("chat.postMessage", { status: 500 });
+    fixture.runs.append("R1", VOTED, { type: "GateAgreed", at: T0 + 9000, gate: "step_down.1" });
+    await fixture.idle();
+    const said = fixture.slack.messages().filter(byKey(GATE));
     expect(said).toHaveLength(2);
     expect(textOf(said[1])).toContain("approved by bob");
   });
 
   it("gets its outcome posted in the thread if it was a question that is now closed", async () => {
-    await using world = await openPress();
-    world.runs.append("R1", started("R1"), ...stuck());
-    await world.idle();
+    await using fixture = await openPress();
+    fixture.runs.append("R1", started("R1"), ...stuck());
+    await fixture.idle();
     // The card's edit comes after the closing.
-    world.slack.failNext("chat.update", { error: "edit_window_closed" });
-    world.runs.append("R1", finished("aborted"));
-    await world.idle();
-    const said = world.slack.messages().filter(byKey("run:R1/stuck:step_down:1"));
+    fixture.slack.failNext("chat.update", { error: "edit_window_closed" });
+    fixture.runs.append("R1", finished("aborted"));
+    await fixture.idle();
+    const said = fixture.slack.messages().filter(byKey("run:R1/stuck:step_down:1"));
     expect(said).toHaveLength(2);
     expect(textOf(said[1])).toContain("the run ended");
     expect(buttonsOf(said[1])).toEqual([]);
@@ -58,36 +58,36 @@ describe("a message that can be edited no more", () => {
 
 describe("a message that somebody deleted", () => {
   it("is said again with its thread when it was a run's card", async () => {
-    await using world = await openPress();
-    world.runs.append("R1", started("R1"), ...noted());
-    await world.idle();
-    world.slack.deleteMessage(world.slack.messages().find(byKey("run:R1/card"))?.ts ?? "");
-    world.runs.append("R1", ...gateOpened());
-    await world.idle();
-    const card = world.slack.messages().find(byKey("run:R1/card"));
-    expect(world.slack.messages().filter(byKey("run:R1/card"))).toHaveLength(1);
-    expect(world.slack.messages().find(byKey(GATE))?.threadTs).toBe(card?.ts);
+    await using fixture = await openPress();
+    fixture.runs.append("R1", started("R1"), ...noted());
+    await fixture.idle();
+    fixture.slack.deleteMessage(fixture.slack.messages().find(byKey("run:R1/card"))?.ts ?? "");
+    fixture.runs.append("R1", ...gateOpened());
+    await fixture.idle();
+    const card = fixture.slack.messages().find(byKey("run:R1/card"));
+    expect(fixture.slack.messages().filter(byKey("run:R1/card"))).toHaveLength(1);
+    expect(fixture.slack.messages().find(byKey(GATE))?.threadTs).toBe(card?.ts);
   });
 });
 
 describe("a message that slack refuses in every form", () => {
   it("is tried again, and holds up no other run", async () => {
-    await using world = await openPress();
-    for (let times = 0; times < 3; times++) world.slack.failNext("chat.postMessage", { error: "invalid_blocks" });
-    world.runs.append("R1", started("R1"));
-    await world.idle();
-    world.runs.append("R2", started("R2"));
-    await world.idle();
-    expect(keysOf(world.slack)).toEqual(["run:R1/card", "run:R2/card"]);
+    await using fixture = await openPress();
+    for (let times = 0; times < 3; times++) fixture.slack.failNext("chat.postMessage", { error: "invalid_blocks" });
+    fixture.runs.append("R1", started("R1"));
+    await fixture.idle();
+    fixture.runs.append("R2", started("R2"));
+    await fixture.idle();
+    expect(keysOf(fixture.slack)).toEqual(["run:R1/card", "run:R2/card"]);
   });
 
   it("goes out as a bare sentence when only its blocks are too much", async () => {
-    await using world = await openPress();
+    await using fixture = await openPress();
     // The card, the card with classic blocks, and a sentence with the buttons.
-    for (let times = 0; times < 3; times++) world.slack.failNext("chat.postMessage", { error: "invalid_blocks" });
-    world.runs.append("R1", started("R1"));
-    await world.idle();
-    const [card] = world.slack.messages();
+    for (let times = 0; times < 3; times++) fixture.slack.failNext("chat.postMessage", { error: "invalid_blocks" });
+    fixture.runs.append("R1", started("R1"));
+    await fixture.idle();
+    const [card] = fixture.slack.messages();
     expect(card?.blocks).toEqual([]);
     expect(card?.text).toContain("A node is sealed");
   });
@@ -95,63 +95,63 @@ describe("a message that slack refuses in every form", () => {
 
 describe("what slack says no to for a whole channel", () => {
   it("is not retried for each message, and everything goes out when the channel is there", async () => {
-    await using world = await openPress();
-    for (let times = 0; times < 4; times++) world.slack.failNext("chat.postMessage", { error: "not_in_channel" });
-    for (const id of ["R1", "R2", "R3", "R4", "R5", "R6"]) world.runs.append(id, started(id), ...noted());
-    await world.idle();
-    const refused = world.slack.calls().filter(({ error }) => error === "not_in_channel");
+    await using fixture = await openPress();
+    for (let times = 0; times < 4; times++) fixture.slack.failNext("chat.postMessage", { error: "not_in_channel" });
+    for (const id of ["R1", "R2", "R3", "R4", "R5", "R6"]) fixture.runs.append(id, started(id), ...noted());
+    await fixture.idle();
+    const refused = fixture.slack.calls().filter(({ error }) => error === "not_in_channel");
     expect(refused).toHaveLength(4);
-    expect(new Set(keysOf(world.slack)).size).toBe(12);
+    expect(new Set(keysOf(fixture.slack)).size).toBe(12);
   });
 });
 
 describe("news that waited", () => {
   it("goes out as one post where several steps finished meanwhile, and each is remembered", async () => {
-    await using world = await openPress();
-    world.runs.append("R1", started("R1"));
-    await world.idle();
-    world.runs.append(
+    await using fixture = await openPress();
+    fixture.runs.append("R1", started("R1"));
+    await fixture.idle();
+    fixture.runs.append(
       "R1",
       ...noted(),
       ...[1, 2, 3].map((at) => ({ type: "Said", at: T0 + 2000 + at, text: `Word ${at}.`, by: undefined }) as const),
       ...gateOpened(),
     );
-    await world.idle();
-    const [card, news, question, ...others] = world.slack.messages();
+    await fixture.idle();
+    const [card, news, question, ...others] = fixture.slack.messages();
     expect(others).toEqual([]);
     expect(card?.threadTs).toBeUndefined();
-    expect(keysOf(world.slack)).toHaveLength(6);
+    expect(keysOf(fixture.slack)).toHaveLength(6);
     expect(news?.text).toMatch(/is sealed[^]*Word 1\.[^]*Word 2\.[^]*Word 3\./u);
     expect(textOf(question)).toContain("PUT sys/step-down on vault-0");
     for (let index = 0; index < 3; index++)
-      expect((await world.messages.get(KEYS.note("R1", index)))?.ts).toBe(news?.ts);
+      expect((await fixture.messages.get(KEYS.note("R1", index)))?.ts).toBe(news?.ts);
   });
 
   it("is found by each of its keys when nobody knows whether it was posted", async () => {
-    await using world = await openPress();
-    world.runs.append("R1", started("R1"));
-    await world.idle();
-    world.slack.failNext("chat.postMessage", "drop-after-effect");
-    world.runs.append("R1", ...noted(), { type: "Said", at: T0 + 2500, text: "A word.", by: undefined });
-    await world.idle();
-    expect(world.slack.messages()).toHaveLength(2);
-    expect((await world.messages.get(KEYS.note("R1", 0)))?.ts).toBe(world.slack.messages()[1]?.ts);
+    await using fixture = await openPress();
+    fixture.runs.append("R1", started("R1"));
+    await fixture.idle();
+    fixture.slack.failNext("chat.postMessage", "drop-after-effect");
+    fixture.runs.append("R1", ...noted(), { type: "Said", at: T0 + 2500, text: "A word.", by: undefined });
+    await fixture.idle();
+    expect(fixture.slack.messages()).toHaveLength(2);
+    expect((await fixture.messages.get(KEYS.note("R1", 0)))?.ts).toBe(fixture.slack.messages()[1]?.ts);
   });
 });
 
 describe("clusters with channels of their own", () => {
   it("have their runs and alerts there, thread and all", async () => {
     const channelOf = (cluster: string | undefined): string => (cluster === "prod" ? "C0PROD" : "C0INCIDENTS");
-    await using world = await openPress({
+    await using fixture = await openPress({
       publisher: { channelOf },
       slack: { channels: [{ id: "C0PROD", name: "vault-prod" }] },
     });
-    await world.alert(alertGroup());
-    world.runs.append("R1", started("R1", { surface: "slack", alertGroup: GROUP_KEY }), ...noted());
-    await world.alert(alertGroup("firing", { key: "other", alerts: [] }));
-    await world.idle();
-    const where = Object.fromEntries(world.slack.messages().map(({ text, channel }) => [text.slice(0, 24), channel]));
-    expect(world.slack.messages().filter(({ channel }) => channel === "C0PROD")).toHaveLength(3);
+    await fixture.alert(alertGroup());
+    fixture.runs.append("R1", started("R1", { surface: "slack", alertGroup: GROUP_KEY }), ...noted());
+    await fixture.alert(alertGroup("firing", { key: "other", alerts: [] }));
+    await fixture.idle();
+    const where = Object.fromEntries(fixture.slack.messages().map(({ text, channel }) => [text.slice(0, 24), channel]));
+    expect(fixture.slack.messages().filter(({ channel }) => channel === "C0PROD")).toHaveLength(3);
     expect(Object.values(where).filter((channel) => channel === "C0INCIDENTS")).toHaveLength(1);
   });
 });
@@ -159,7 +159,7 @@ describe("clusters with channels of their own", () => {
 describe("homes", () => {
   it("are updated once for each change, and checked again when the updater says so", async () => {
     const updates: number[] = [];
-    await using world = await openPress({
+    await using fixture = await openPress({
       publisher: {
         keepHome: async ({ revision }) => {
           updates.push(revision);
@@ -167,14 +167,14 @@ describe("homes", () => {
         },
       },
     });
-    world.publisher.note("home:U0ALICE");
-    await world.idle();
+    fixture.publisher.note("home:U0ALICE");
+    await fixture.idle();
     expect(updates).toHaveLength(1);
-    await world.time.pass(11_000);
-    await world.idle();
+    await fixture.time.pass(11_000);
+    await fixture.idle();
     expect(updates).toHaveLength(2);
-    await world.time.pass(60_000);
+    await fixture.time.pass(60_000);
     expect(updates).toHaveLength(2);
-    expect((await world.publisher.status()).depth).toBe(0);
+    expect((await fixture.publisher.status()).depth).toBe(0);
   });
 });

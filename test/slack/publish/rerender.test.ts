@@ -3,24 +3,24 @@ import type { ClusterStatusView } from "../../../src/diagnosis/status-view.ts";
 import { textOf as rendered } from "../render/render.ts";
 import { attempted, manualBegun, started, T0 } from "../timeline.ts";
 import { SEALED } from "../status-views.ts";
-import { textOf } from "../world.ts";
+import { textOf } from "../fixture.ts";
 import { openPress } from "./press.ts";
 
 it("re-renders the card when the cluster changes without an event of the run, and only then", async () => {
-  await using world = await openPress({ still: true });
+  await using fixture = await openPress({ still: true });
   let condition: ClusterStatusView["condition"] = "Healthy";
-  world.publisher = world.another({
-    insight: { cluster: async () => ({ ...SEALED, condition, at: world.time.clock.now() }) },
+  fixture.publisher = fixture.another({
+    insight: { cluster: async () => ({ ...SEALED, condition, at: fixture.time.clock.now() }) },
   });
-  world.publisher.start();
-  world.runs.append("R1", started("R1"), ...manualBegun());
-  await world.idle();
-  await world.time.pass(30_000);
-  expect(world.slack.messages()[0]?.edits).toBe(0);
+  fixture.publisher.start();
+  fixture.runs.append("R1", started("R1"), ...manualBegun());
+  await fixture.idle();
+  await fixture.time.pass(30_000);
+  expect(fixture.slack.messages()[0]?.edits).toBe(0);
   condition = "Down";
-  await world.time.pass(12_000);
-  await world.idle();
-  expect(textOf(world.slack.messages()[0])).toContain("*Down*");
+  await fixture.time.pass(12_000);
+  await fixture.idle();
+  expect(textOf(fixture.slack.messages()[0])).toContain("*Down*");
 });
 
 it.each([

@@ -3,15 +3,15 @@ import { waitFor } from "../../../src/demo/wait-for.ts";
 import { ACTIONS, BLOCKS, COMMAND, VIEWS } from "../../../src/slack/ids.ts";
 import { describeWith } from "../../support/real.ts";
 import { PEOPLE, type PersonName } from "../../support/slack-people.ts";
-import { buttonsOf, textOf } from "../world.ts";
-import { startSilenceWorld, type SilenceWorld } from "./silence-world.ts";
+import { buttonsOf, textOf } from "../fixture.ts";
+import { startSilenceFixture, type SilenceFixture } from "./silence-fixture.ts";
 
 const PATIENCE_MS = 60_000;
 const HOUR = 3_600_000;
 
 type Listed = { id: string; matchers: object[]; endsAt: string; createdBy: string; comment: string };
 
-let world: SilenceWorld;
+let fixture: SilenceFixture;
 
 const on = (alertname: string, node: string) => ({
   alertname,
@@ -19,24 +19,24 @@ const on = (alertname: string, node: string) => ({
   vault_cluster: "prod",
   vault_node: node,
 });
-const as = (person: PersonName) => world.slack.as(PEOPLE[person]);
+const as = (person: PersonName) => fixture.slack.as(PEOPLE[person]);
 const equal = (name: string, value: string) => ({ name, value, isEqual: true, isRegex: false });
 
 async function silencesOf(matcher: string): Promise<readonly Listed[]> {
-  return JSON.parse(await world.amtool("silence", "query", "-o", "json", matcher)) as Listed[];
+  return JSON.parse(await fixture.amtool("silence", "query", "-o", "json", matcher)) as Listed[];
 }
 
 async function submit(person: PersonName, values: Readonly<Record<string, string>>) {
-  const { id } = await world.slack.waitForView(PEOPLE[person], VIEWS.silence, PATIENCE_MS);
+  const { id } = await fixture.slack.waitForView(PEOPLE[person], VIEWS.silence, PATIENCE_MS);
   return await as(person).submit(id, values);
 }
 
 async function waitForReply(person: PersonName, text: string) {
-  return await world.slack.waitForEphemeral(PEOPLE[person], (each) => textOf(each).includes(text), PATIENCE_MS);
+  return await fixture.slack.waitForEphemeral(PEOPLE[person], (each) => textOf(each).includes(text), PATIENCE_MS);
 }
 
 async function inChannel(text: string) {
-  return await world.slack.waitForMessage(
+  return await fixture.slack.waitForMessage(
     (each) => each.threadTs === undefined && each.text.includes(text),
     PATIENCE_MS,
   );
@@ -44,26 +44,26 @@ async function inChannel(text: string) {
 
 /** Alertmanager drops a silenced end only at the group's next flush. A repeat of another group takes longer than that. */
 async function afterNextFlush(): Promise<void> {
-  await world.fire({ alertname: "Metronome" });
+  await fixture.fire({ alertname: "Metronome" });
   const heardAt = async () =>
-    (await world.app.core.store.alerts.firing()).find(({ key }) => key.includes("Metronome"))?.receivedAt;
+    (await fixture.app.core.store.alerts.firing()).find(({ key }) => key.includes("Metronome"))?.receivedAt;
   const first = await waitFor("a notification", heardAt);
   await waitFor("its repeat", async () => ((await heardAt()) === first ? undefined : true));
 }
 
 describeWith(["alertmanager", "amtool"], "a silence from Slack in a real Alertmanager", () => {
-  beforeAll(async () => void (world = await startSilenceWorld()));
-  afterAll(async () => await world[Symbol.asyncDispose]());
+  beforeAll(async () => void (fixture = await startSilenceFixture()));
+  afterAll(async () => await fixture[Symbol.asyncDispose]());
 
   it("is made by the card's button, once if Slack delivers twice, and is removed by the card's button", async () => {
-    await world.fire(on("VaultNodeSealed", "vault-1"));
-    const firing = await world.card("VaultNodeSealed", "*Firing*");
-    world.slack.deliverTwice(true);
+    await fixture.fire(on("VaultNodeSealed", "vault-1"));
+    const firing = await fixture.card("VaultNodeSealed", "*Firing*");
+    fixture.slack.deliverTwice(true);
     await as("alice").click(firing.ts, ACTIONS.silence);
     const before = Date.now();
     await submit("alice", { [BLOCKS.silenceDuration]: "2h", [BLOCKS.reason]: "new disk <!channel>" });
 
-    const card = await world.card("VaultNodeSealed", "*Silenced* until", "by *alice*", "new disk &lt;!channel&gt;");
+    const card = await fixture.card("VaultNodeSealed", "*Silenced* until", "by *alice*", "new disk &lt;!channel&gt;");
     expect(textOf(card)).not.toMatch(/Firing|Resolved|red_circle/u);
     const [made, ...more] = await silencesOf("alertname=VaultNodeSealed");
     expect(more).toEqual([]);
@@ -76,7 +76,7 @@ describeWith(["alertmanager", "amtool"], "a silence from Slack in a real Alertma
     expect(endsAt).toBeGreaterThanOrEqual(before + 2 * HOUR);
     expect(endsAt).toBeLessThanOrEqual(Date.now() + 2 * HOUR);
     expect(textOf(card)).toContain(`<!date^${Math.floor(endsAt / 1000)}^`);
-    expect((await world.alertmanager.alerts()).map(({ status }) => status.state)).toEqual(["suppressed"]);
+    expect((await fixture.alertmanager.alerts()).map(({ status }) => status.state)).toEqual(["suppressed"]);
     expect(textOf(await inChannel("*alice* silenced"))).toContain("also silences the pager");
 
     await as("dave").click(card.ts, ACTIONS.removeSilence);
@@ -85,48 +85,48 @@ describeWith(["alertmanager", "amtool"], "a silence from Slack in a real Alertma
 
     await as("bob").click(card.ts, ACTIONS.removeSilence);
     await inChannel("*bob* removed the silence");
-    world.slack.deliverTwice(false);
+    fixture.slack.deliverTwice(false);
     expect(await silencesOf("alertname=VaultNodeSealed")).toEqual([]);
-    const again = await world.card("VaultNodeSealed", "*Firing*");
+    const again = await fixture.card("VaultNodeSealed", "*Firing*");
     expect([again.ts, buttonsOf(again).at(-1)]).toEqual([firing.ts, ACTIONS.silence]);
-    expect(world.slack.messages().filter(({ text }) => /silenced|removed/u.test(text))).toHaveLength(2);
+    expect(fixture.slack.messages().filter(({ text }) => /silenced|removed/u.test(text))).toHaveLength(2);
   });
 
   it("hides the end of an outage, which the card does not claim; the next outage gets a new card in the channel", async () => {
     const labels = on("VaultNodeUnreachable", "vault-2");
-    await world.fire(labels);
-    await as("alice").click((await world.card("VaultNodeUnreachable", "*Firing*")).ts, ACTIONS.silence);
+    await fixture.fire(labels);
+    await as("alice").click((await fixture.card("VaultNodeUnreachable", "*Firing*")).ts, ACTIONS.silence);
     await submit("alice", { [BLOCKS.reason]: "reboot" });
-    await world.card("VaultNodeUnreachable", "*Silenced*");
+    await fixture.card("VaultNodeUnreachable", "*Silenced*");
 
-    await world.end(labels);
+    await fixture.end(labels);
     await afterNextFlush();
     const [made] = await silencesOf("alertname=VaultNodeUnreachable");
-    await world.amtool("silence", "expire", made?.id ?? "");
-    const old = await world.card("VaultNodeUnreachable", "May still fire", "A silence ended");
+    await fixture.amtool("silence", "expire", made?.id ?? "");
+    const old = await fixture.card("VaultNodeUnreachable", "May still fire", "A silence ended");
     expect(textOf(old)).not.toMatch(/Silenced|Firing|Resolved/u);
 
-    await world.fire(labels);
-    const next = await world.card("VaultNodeUnreachable", "*Firing*");
-    expect((await world.card("VaultNodeUnreachable", "No longer reported")).ts).toBe(old.ts);
+    await fixture.fire(labels);
+    const next = await fixture.card("VaultNodeUnreachable", "*Firing*");
+    expect((await fixture.card("VaultNodeUnreachable", "No longer reported")).ts).toBe(old.ts);
     expect(next).toMatchObject({ threadTs: undefined, text: expect.stringMatching(/^Firing/u) });
-    expect(world.cards("VaultNodeUnreachable")).toHaveLength(2);
+    expect(fixture.cards("VaultNodeUnreachable")).toHaveLength(2);
   });
 
   it("keeps a group from being called resolved while one of its nodes is silenced", async () => {
     const [hidden, other] = [on("VaultFollowerLagging", "vault-1"), on("VaultFollowerLagging", "vault-2")];
-    await world.fire(hidden, other);
-    await as("alice").click((await world.card("VaultFollowerLagging", "2 firing")).ts, ACTIONS.silence);
+    await fixture.fire(hidden, other);
+    await as("alice").click((await fixture.card("VaultFollowerLagging", "2 firing")).ts, ACTIONS.silence);
     await submit("alice", { [BLOCKS.silencePlace]: "Node vault-1 of prod", [BLOCKS.reason]: "slow disk" });
-    await world.card("VaultFollowerLagging", "*Firing*", "*Silenced*");
-    await world.end(other);
-    const card = await world.card("VaultFollowerLagging", "the alerts shown are resolved", "*Silenced*");
+    await fixture.card("VaultFollowerLagging", "*Firing*", "*Silenced*");
+    await fixture.end(other);
+    const card = await fixture.card("VaultFollowerLagging", "the alerts shown are resolved", "*Silenced*");
     expect(card.text).toMatch(/^May still fire/u);
   });
 
   it("is made by the command, and listed with those of amtool but without another team's", async () => {
     const add = async (...matchers: readonly string[]) =>
-      await world.amtool("silence", "add", "--author=frank", "--comment=planned", ...matchers);
+      await fixture.amtool("silence", "add", "--author=frank", "--comment=planned", ...matchers);
     await add("alertname=~VaultBackup.*", "vault_cluster=~prod|stage");
     await add("alertname=KafkaDown");
     await as("erin").slash(COMMAND, "silence vault-0 30m");
@@ -150,12 +150,12 @@ describeWith(["alertmanager", "amtool"], "a silence from Slack in a real Alertma
     const canary = `hvs.${"Canary0001".repeat(3)}`;
     await as("bob").slash(COMMAND, "silence prod");
     expect(JSON.stringify(await submit("bob", { [BLOCKS.reason]: canary }))).toContain("looks like a Vault token");
-    expect(await world.amtool("silence", "query", "-o", "json")).not.toContain("U0BOB");
-    expect(world.log() + JSON.stringify(world.slack.payloads())).not.toContain(canary);
+    expect(await fixture.amtool("silence", "query", "-o", "json")).not.toContain("U0BOB");
+    expect(fixture.log() + JSON.stringify(fixture.slack.payloads())).not.toContain(canary);
   });
 
   it("is not claimed while Alertmanager is away", async () => {
-    await world.alertmanager.stop();
+    await fixture.alertmanager.stop();
     await as("carol").slash(COMMAND, "silence prod");
     const outcome = await submit("carol", { [BLOCKS.reason]: "upgrade" });
     const said =
@@ -163,6 +163,6 @@ describeWith(["alertmanager", "amtool"], "a silence from Slack in a real Alertma
     expect(said).toMatch(/Nothing was silenced: cannot list the silences in Alertmanager .*connection refused/u);
     await as("alice").slash(COMMAND, "silence");
     await waitForReply("alice", "It is not known what is silenced");
-    await world.card("VaultFollowerLagging", "Alertmanager does not answer");
+    await fixture.card("VaultFollowerLagging", "Alertmanager does not answer");
   });
 });

@@ -17,7 +17,7 @@ import { choicesForGroup, choicesForCommand, type Choices } from "../../../src/s
 import { storeSilences } from "../../../src/slack/silences/follow.ts";
 import { fakeBot } from "../fake-bot.ts";
 import { ALERT, alertGroup, GROUP_KEY, T0 } from "../timeline.ts";
-import { buttonsOf, textOf } from "../world.ts";
+import { buttonsOf, textOf } from "../fixture.ts";
 
 const HOUR = 3_600_000;
 const CARD = { id: "g", runbook: { id: "r", title: "Unseal" }, runs: [], externalUrl: "https://sealwatch.example" };

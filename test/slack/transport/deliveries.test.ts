@@ -4,7 +4,7 @@ import { ACTIONS, BLOCKS, VIEWS } from "../../../src/slack/ids.ts";
 import { noopObserver } from "../../../src/slack/observer.ts";
 import { watchDeliveries } from "../../../src/slack/transport/deliveries.ts";
 import { checked, gateOpened, started } from "../timeline.ts";
-import { byKey, openWorld } from "../world.ts";
+import { byKey, openBotFixture } from "../fixture.ts";
 
 const EVENT: ReceiverEvent = { body: {}, ack: async () => await Promise.resolve() };
 
@@ -43,21 +43,21 @@ describe("what is under way", () => {
 
 describe("a bot that stops", () => {
   it("still handles the form that somebody sent in that moment", async () => {
-    await using world = await openWorld();
+    await using fixture = await openBotFixture();
     const { promise, resolve } = Promise.withResolvers<void>();
-    world.runs.answer = async () => {
+    fixture.runs.answer = async () => {
       await promise;
       return { ok: true, runId: "R1" };
     };
-    world.runs.append("R1", started("R1"), ...checked(), ...gateOpened());
-    await world.bot.idle();
-    const gate = world.slack.messages().find(byKey("run:R1/gate:step_down.1"));
-    const bob = world.slack.as("U0BOB");
+    fixture.runs.append("R1", started("R1"), ...checked(), ...gateOpened());
+    await fixture.bot.idle();
+    const gate = fixture.slack.messages().find(byKey("run:R1/gate:step_down.1"));
+    const bob = fixture.slack.as("U0BOB");
     await bob.click(gate ?? "", ACTIONS.reject);
-    await world.bot.idle();
+    await fixture.bot.idle();
     const sent = bob.submit(VIEWS.rejectGate, { [BLOCKS.reason]: "not now" });
     await new Promise((done) => setImmediate(done));
-    const stopped = world.bot.stop();
+    const stopped = fixture.bot.stop();
     await new Promise((done) => setImmediate(done));
     resolve();
     expect(await sent).toEqual({ outcome: "closed" });

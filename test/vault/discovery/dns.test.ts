@@ -6,7 +6,7 @@ import {
   type DnsResolver,
 } from "../../../src/vault/discovery/dns.ts";
 import type { DiscoveredNode } from "../../../src/vault/discovery/node-discovery.ts";
-import { manualWorld } from "./world.ts";
+import { createManualFixture } from "./fixture.ts";
 
 const NAME = "vault-internal.vault.svc";
 const QUESTION: DnsQuestion = { name: NAME, record: "A", port: 8200, scheme: "https", refresh: 30_000 };
@@ -27,10 +27,10 @@ function resolverOf(responses: DnsResponses): DnsResolver {
 }
 
 async function poll(responses: DnsResponses, question: Partial<DnsQuestion> = {}) {
-  const manual = manualWorld();
+  const manual = createManualFixture();
   const discovery = createDnsDiscovery(
     { ...QUESTION, ...question },
-    { ...manual.world, resolver: resolverOf(responses) },
+    { ...manual.fixture, resolver: resolverOf(responses) },
   );
   await discovery.start();
   discovery.stop();
@@ -39,10 +39,13 @@ async function poll(responses: DnsResponses, question: Partial<DnsQuestion> = {}
 
 describe("a name that the DNS has lost", () => {
   it("is recalled if it was the host of an SRV record, which a restarted pod gets again", async () => {
-    const { world, time } = manualWorld();
+    const { fixture, time } = createManualFixture();
     const [first, second] = [0, 1].map((index) => ({ name: `vault-${index}.${NAME}`, port: 8200, priority: 0 }));
     const responses = { services: [first, second].flatMap((record) => record ?? []) };
-    const discovery = createDnsDiscovery({ ...QUESTION, record: "SRV" }, { ...world, resolver: resolverOf(responses) });
+    const discovery = createDnsDiscovery(
+      { ...QUESTION, record: "SRV" },
+      { ...fixture, resolver: resolverOf(responses) },
+    );
     await discovery.start();
 
     responses.services.pop();
@@ -93,8 +96,8 @@ describe("discovery of addresses", () => {
   });
 
   it("queries the machine's own resolver when it is given none", async () => {
-    const { world } = manualWorld();
-    const discovery = createDnsDiscovery({ ...QUESTION, name: "localhost" }, world);
+    const { fixture } = createManualFixture();
+    const discovery = createDnsDiscovery({ ...QUESTION, name: "localhost" }, fixture);
 
     await discovery.start();
     discovery.stop();
@@ -159,9 +162,9 @@ describe("services whose hosts prove themselves by a public certificate", () => 
     services: async () => await Promise.resolve([srv("vault-0.vault.example", 8200), srv(host, 8200)]),
   });
   const find = async (host: string, question: Partial<DnsQuestion> = {}) => {
-    const { world } = manualWorld();
+    const { fixture } = createManualFixture();
     const requested: DnsQuestion = { ...QUESTION, name, record: "SRV", ...question };
-    const discovery = createDnsDiscovery(requested, { ...world, resolver: resolver(host) });
+    const discovery = createDnsDiscovery(requested, { ...fixture, resolver: resolver(host) });
     await discovery.start();
     discovery.stop();
     return discovery.nodes().length;
@@ -194,14 +197,14 @@ describe("a failing DNS server", () => {
     { name: "no server", response: "EAI_AGAIN", expected: "EAI_AGAIN; check the name server" },
   ])("leaves the last nodes in use when there is $name", async ({ response, expected }) => {
     const said: object[] = [];
-    const { world, time } = manualWorld();
+    const { fixture, time } = createManualFixture();
     const responses: { addresses: DnsResponses["addresses"] } = { addresses: v4("10.0.0.7") };
     const resolver: DnsResolver = {
       addresses: async (name) => await resolverOf(responses as DnsResponses).addresses(name),
       services: async () => await Promise.reject(new Error("not asked")),
     };
-    const logger = { ...world.logger, warn: (_message: string, facts = {}) => void said.push(facts) };
-    const discovery = createDnsDiscovery(QUESTION, { ...world, logger, resolver });
+    const logger = { ...fixture.logger, warn: (_message: string, facts = {}) => void said.push(facts) };
+    const discovery = createDnsDiscovery(QUESTION, { ...fixture, logger, resolver });
     await discovery.start();
     const before = discovery.nodes();
 

@@ -7,7 +7,7 @@ import {
   type WatchListener,
 } from "../../../src/vault/discovery/kubernetes.ts";
 import { settled, T0 } from "../../runs/runner/manual-time.ts";
-import { failure, manualWorld } from "./world.ts";
+import { failure, createManualFixture } from "./fixture.ts";
 
 const pod = (name: string) => ({ name, ip: `10.0.0.${name.at(-1)}` });
 const there = (name: string, version: string): PodChange => ({ kind: "there", pod: pod(name), version });
@@ -22,7 +22,7 @@ type Watch = {
 
 /** An API for which a test controls when and how lists and watches respond. */
 function scripted() {
-  const manual = manualWorld();
+  const manual = createManualFixture();
   const lists: (readonly string[] | Error)[] = [];
   const watches: Watch[] = [];
   let listed = 0;
@@ -47,7 +47,7 @@ function scripted() {
       labelSelector: "app=vault",
       openApi: async () => await Promise.resolve(api),
     },
-    manual.world,
+    manual.fixture,
   );
   const last = (): Watch => {
     const watch = watches.at(-1);
@@ -195,14 +195,14 @@ describe("discovery of pods", () => {
     expect(discovery.status()).toEqual({ stale: true, lastSuccessAt: undefined });
     discovery.stop();
 
-    const { world } = manualWorld();
+    const { fixture } = createManualFixture();
     const unopened = createKubernetesDiscovery(
       {
         addressing: { scheme: "https", port: 8200, namespace: "vault" },
         labelSelector: "app=vault",
         openApi: async () => await Promise.reject(failure("refused", "cannot read the kubeconfig")),
       },
-      world,
+      fixture,
     );
     await unopened.start();
     expect(unopened.status().stale).toBe(true);

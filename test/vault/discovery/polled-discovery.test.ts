@@ -1,7 +1,7 @@
 import { describe, expect, it } from "@jest/globals";
 import { createPolledDiscovery, type DiscoveredNode } from "../../../src/vault/discovery/node-discovery.ts";
 import { settled, T0 } from "../../runs/runner/manual-time.ts";
-import { failure, manualWorld } from "./world.ts";
+import { failure, createManualFixture } from "./fixture.ts";
 
 const ONE = [{ name: "vault-0", address: "https://10.0.0.1:8200" }];
 const TWO = [...ONE, { name: "vault-1", address: "https://10.0.0.2:8200" }];
@@ -10,14 +10,14 @@ type PollResult = readonly DiscoveredNode[] | Error;
 
 /** A discovery that finds one result after the other, every ten seconds. */
 function polled(...responses: PollResult[]) {
-  const manual = manualWorld();
+  const manual = createManualFixture();
   let polls = 0;
   const poll = async (): Promise<readonly DiscoveredNode[]> => {
     const response = responses[polls++];
     if (response === undefined) throw new Error("looked more often than the test expects");
     return await (response instanceof Error ? Promise.reject(response) : Promise.resolve(response));
   };
-  const discovery = createPolledDiscovery({ kind: "dns", refreshMs: () => 10_000, poll }, manual.world);
+  const discovery = createPolledDiscovery({ kind: "dns", refreshMs: () => 10_000, poll }, manual.fixture);
   return { ...manual, discovery, looks: () => polls };
 }
 
@@ -80,8 +80,8 @@ describe("a polled discovery", () => {
 
   it("stops polling once stopped, and ignores a response that was in flight", async () => {
     const { promise, resolve } = Promise.withResolvers<typeof ONE>();
-    const { world, time } = manualWorld();
-    const discovery = createPolledDiscovery({ kind: "dns", refreshMs: () => 10_000, poll: () => promise }, world);
+    const { fixture, time } = createManualFixture();
+    const discovery = createPolledDiscovery({ kind: "dns", refreshMs: () => 10_000, poll: () => promise }, fixture);
     void discovery.start();
 
     discovery.stop();
@@ -93,13 +93,13 @@ describe("a polled discovery", () => {
   });
 
   it("aborts a running poll when it is stopped", async () => {
-    const { world } = manualWorld();
+    const { fixture } = createManualFixture();
     const signals: AbortSignal[] = [];
     const poll = async (signal: AbortSignal): Promise<never> => {
       signals.push(signal);
       return await new Promise(() => {});
     };
-    const discovery = createPolledDiscovery({ kind: "raft", refreshMs: () => 10_000, poll }, world);
+    const discovery = createPolledDiscovery({ kind: "raft", refreshMs: () => 10_000, poll }, fixture);
     void discovery.start();
 
     discovery.stop();

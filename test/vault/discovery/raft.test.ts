@@ -3,7 +3,7 @@ import { createRaftDiscovery, type RaftQuestion } from "../../../src/vault/disco
 import type { RaftServer } from "../../../src/vault/endpoints/raft.ts";
 import type { VaultNode } from "../../../src/vault/node.ts";
 import { fakeNode, health } from "../fake-node.ts";
-import { failure, manualWorld } from "./world.ts";
+import { failure, createManualFixture } from "./fixture.ts";
 
 const member = (nodeId: string, address: string, voter = true): RaftServer => ({
   nodeId,
@@ -31,8 +31,8 @@ async function poll(
       return await Promise.resolve({ index: 1, servers: members });
     },
   });
-  const { world, logged } = manualWorld();
-  const discovery = createRaftDiscovery({ ...question(active, pinned), ...change }, world);
+  const { fixture, logged } = createManualFixture();
+  const discovery = createRaftDiscovery({ ...question(active, pinned), ...change }, fixture);
   await discovery.start();
   discovery.stop();
   return { nodes: discovery.nodes(), stale: discovery.status().stale, asked, logged: logged() };
@@ -56,7 +56,7 @@ describe("discovery of raft's members", () => {
   it("recalls a member that was removed, for the run that replaces it", async () => {
     const servers = [member("vault-2", "10.0.0.2:8201")];
     const active = fakeNode("vault-0", { raftConfiguration: async () => ({ index: 1, servers }) });
-    const discovery = createRaftDiscovery(question(active, null), manualWorld().world);
+    const discovery = createRaftDiscovery(question(active, null), createManualFixture().fixture);
     await discovery.start();
     servers.pop();
     await discovery.start();
@@ -114,7 +114,7 @@ describe("discovery of raft's members", () => {
       health: async () => await Promise.resolve(health()),
       raftConfiguration: async () => await Promise.resolve({ index: 1, servers: [member("vault-1", "vault-1:8201")] }),
     });
-    const { world, time } = manualWorld();
+    const { fixture, time } = createManualFixture();
     const discovery = createRaftDiscovery(
       {
         ...question(active, "id-1"),
@@ -125,7 +125,7 @@ describe("discovery of raft's members", () => {
           knownIdentity: () => undefined,
         }),
       },
-      world,
+      fixture,
     );
     await discovery.start();
     leaderless = true;

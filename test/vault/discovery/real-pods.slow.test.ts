@@ -3,8 +3,8 @@ import { openClusters, type Clusters } from "../../../src/app/clusters.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { silentLogger } from "../../../src/lib/logger.ts";
 import type { ClusterIdentity, IdentityMemory, VaultCluster } from "../../../src/vault/cluster.ts";
-import { settingsOf } from "../../acceptance/night-world.ts";
-import { startKubernetesDrill, type KubernetesDrillWorld } from "../../runbooks/drills/on-kubernetes.ts";
+import { settingsOf } from "../../acceptance/night-fixture.ts";
+import { startKubernetesDrill, type KubernetesDrillFixture } from "../../runbooks/drills/on-kubernetes.ts";
 import { pathOf } from "../../support/kubernetes/objects.ts";
 import { describeWith } from "../../support/real.ts";
 
@@ -19,21 +19,21 @@ describeWith(["etcd", "kube-apiserver", "openssl", "vault"], "nodes that are dis
     load: (name) => identities.get(name),
     save: (name, identity) => void identities.set(name, identity),
   };
-  let world: KubernetesDrillWorld;
+  let fixture: KubernetesDrillFixture;
   let clusters: Clusters;
 
   /** The cluster as a run gets it. */
   const prod = (): VaultCluster => clusters.byName.get("prod") as VaultCluster;
   const open = async (): Promise<void> => {
-    const { config } = await settingsOf(world.configFile, world.env);
-    clusters = openClusters(config.clusters, { identityMemory, env: world.env, logger: silentLogger });
+    const { config } = await settingsOf(fixture.configFile, fixture.env);
+    clusters = openClusters(config.clusters, { identityMemory, env: fixture.env, logger: silentLogger });
     await clusters.discover();
     await waitUntil("discovery", () => prod().discovery?.status().stale === false);
   };
   const scale = async (replicas: number) =>
-    await world.api.admin("PATCH", pathOf(world.pods, "statefulsets", "vault", "scale"), { spec: { replicas } });
+    await fixture.api.admin("PATCH", pathOf(fixture.pods, "statefulsets", "vault", "scale"), { spec: { replicas } });
   const samples = async (metric: string): Promise<string> =>
-    [...(await world.scrape()).matchAll(new RegExp(`^sealwatch_${metric}\\{.*\\} (.*)$`, "gmu"))]
+    [...(await fixture.scrape()).matchAll(new RegExp(`^sealwatch_${metric}\\{.*\\} (.*)$`, "gmu"))]
       .map(([, value]) => value)
       .join(" ");
   const waitForSamples = async (metric: string, values: string) =>
@@ -42,12 +42,12 @@ describeWith(["etcd", "kube-apiserver", "openssl", "vault"], "nodes that are dis
     });
 
   beforeAll(async () => {
-    world = await startKubernetesDrill({ nodes: 3, product: "vault" });
+    fixture = await startKubernetesDrill({ nodes: 3, product: "vault" });
     await open();
   });
   afterAll(async () => {
     await clusters.close();
-    await world[Symbol.asyncDispose]();
+    await fixture[Symbol.asyncDispose]();
   });
 
   it("are verified against the wildcard of the headless service, though reached by IP", async () => {
@@ -90,11 +90,11 @@ describeWith(["etcd", "kube-apiserver", "openssl", "vault"], "nodes that are dis
     expect(await prod().identity()).toEqual(identity);
     await expect(prod().node(last).health()).rejects.toMatchObject({ reason: "unreachable", obstacle: undefined });
     expect(() => prod().node("other-0")).toThrow("no node has this name");
-    expect(await world.terminal("status")).toContain("on Kubernetes the StatefulSet's replicas");
+    expect(await fixture.terminal("status")).toContain("on Kubernetes the StatefulSet's replicas");
   });
 
   it("are not called lost while the API server is away, for they may be back", async () => {
-    await world.api.kill();
+    await fixture.api.kill();
 
     await waitForSamples("discovery_success", "0");
 

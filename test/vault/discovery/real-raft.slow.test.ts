@@ -6,7 +6,7 @@ import { createVaultCluster } from "../../../src/vault/create-cluster.ts";
 import { createRaftDiscovery } from "../../../src/vault/discovery/raft.ts";
 import { openBaoForTest } from "../../support/openbao.ts";
 import { describeWith } from "../../support/real.ts";
-import { manualWorld } from "./world.ts";
+import { createManualFixture } from "./fixture.ts";
 
 /**
  * A poll of a real cluster of which only the first node is configured, with a token that may read its members and
@@ -20,10 +20,10 @@ async function startDiscovery(bao: OpenBaoCluster) {
     { name: "prod", product: "openbao", nodes: configured, tls: { caFile: bao.caFile }, token: { env: "READ" } },
     { identityMemory: { load: () => undefined, save: () => {} }, env: { READ: token } },
   );
-  const manual = manualWorld();
+  const manual = createManualFixture();
   const discovery = createRaftDiscovery(
     { scheme: "https", port: 8200, refresh: 30_000, configured, cluster: () => cluster },
-    manual.world,
+    manual.fixture,
   );
   await discovery.start();
   const dispose = async (): Promise<void> => {

@@ -22,8 +22,8 @@ const methods = [
 
 describe.each(methods)("logging in by $mount", (method) => {
   it("gives the calls a token, once, on the active node, and gives it back at the end", async () => {
-    await using world = await startWorld(method);
-    const { cluster, server } = world;
+    await using fixture = await startFixture(method);
+    const { cluster, server } = fixture;
 
     await Promise.all(cluster.nodes.map(async (node) => await node.raftConfiguration()));
     await cluster.nodes[0]?.raftConfiguration();
@@ -36,9 +36,9 @@ describe.each(methods)("logging in by $mount", (method) => {
   });
 
   it("says what is wrong when it is refused, without the secret, and leaves the calls without a token alone", async () => {
-    await using world = await startWorld(method);
-    await world.setSecret("another-canary");
-    const [node] = world.cluster.nodes;
+    await using fixture = await startFixture(method);
+    await fixture.setSecret("another-canary");
+    const [node] = fixture.cluster.nodes;
 
     const error: unknown = await node?.raftConfiguration().catch((thrown: unknown) => thrown);
 
@@ -51,36 +51,36 @@ describe.each(methods)("logging in by $mount", (method) => {
     expect(String(error)).not.toContain("canary");
     await expect(node?.health()).resolves.toMatchObject({ sealed: false });
     await expect(node?.leader()).resolves.toMatchObject({ haEnabled: true });
-    expect(world.cluster.authStats?.()).toMatchObject({ logins: 0, loginFailures: 1 });
+    expect(fixture.cluster.authStats?.()).toMatchObject({ logins: 0, loginFailures: 1 });
   });
 
   it("reads the secret anew at each login", async () => {
-    await using world = await startWorld(method);
-    await world.setSecret("too-old");
-    const [node] = world.cluster.nodes;
+    await using fixture = await startFixture(method);
+    await fixture.setSecret("too-old");
+    const [node] = fixture.cluster.nodes;
     await expect(node?.raftConfiguration()).rejects.toMatchObject({ reason: "denied" });
 
-    await world.setSecret(SECRET);
-    await world.time.advance(2000);
+    await fixture.setSecret(SECRET);
+    await fixture.time.advance(2000);
 
     await waitFor("a call with a token", async () => await node?.raftConfiguration());
-    expect(loginsOf(world.server)).toHaveLength(2);
+    expect(loginsOf(fixture.server)).toHaveLength(2);
   });
 
   it("says that the secret is not there, with its file", async () => {
-    await using world = await startWorld(method);
-    await rm(world.secretFile);
-    await expect(world.cluster.nodes[0]?.raftConfiguration()).rejects.toMatchObject({
+    await using fixture = await startFixture(method);
+    await rm(fixture.secretFile);
+    await expect(fixture.cluster.nodes[0]?.raftConfiguration()).rejects.toMatchObject({
       reason: "denied",
-      message: expect.stringContaining(world.secretFile),
+      message: expect.stringContaining(fixture.secretFile),
     });
   });
 });
 
 describe("a sealed cluster", () => {
   it("gets no login, and one as soon as it is unsealed", async () => {
-    await using world = await startWorld();
-    const { server, cluster, time } = world;
+    await using fixture = await startFixture();
+    const { server, cluster, time } = fixture;
     for (const { name } of server.nodes) server.seal(name);
     const [node] = cluster.nodes;
 
@@ -108,35 +108,37 @@ describe("a sealed cluster", () => {
 
 describe("the node of a login", () => {
   it("is a standby where the active node is not configured: it forwards", async () => {
-    await using world = await startWorld(methods[0], (server) =>
+    await using fixture = await startFixture(methods[0], (server) =>
       server.nodes.filter(({ name }) => name !== server.leader()),
     );
-    await expect(world.cluster.nodes[0]?.raftConfiguration()).resolves.toBeDefined();
-    expect(loginsOf(world.server)[0]?.node).not.toBe(world.server.leader());
+    await expect(fixture.cluster.nodes[0]?.raftConfiguration()).resolves.toBeDefined();
+    expect(loginsOf(fixture.server)[0]?.node).not.toBe(fixture.server.leader());
   });
 
   it("is not one that is frozen", async () => {
-    await using world = await startWorld();
-    world.server.freeze("vault-2");
-    const [active] = world.cluster.nodes;
+    await using fixture = await startFixture();
+    fixture.server.freeze("vault-2");
+    const [active] = fixture.cluster.nodes;
     await expect(active?.raftConfiguration()).resolves.toBeDefined();
-    world.server.thaw("vault-2");
+    fixture.server.thaw("vault-2");
   });
 
   it("is never another cluster's: it would receive our secret", async () => {
-    await using world = await startWorld(methods[0], undefined, { clusterId: "11111111-2222-3333-4444-555555555555" });
-    await expect(world.cluster.nodes[0]?.raftConfiguration()).rejects.toMatchObject({
-      reason: "unreachable",
-      message: expect.stringContaining(`vault-0: another cluster's (${world.server.clusterId})`),
+    await using fixture = await startFixture(methods[0], undefined, {
+      clusterId: "11111111-2222-3333-4444-555555555555",
     });
-    expect(loginsOf(world.server)).toEqual([]);
+    await expect(fixture.cluster.nodes[0]?.raftConfiguration()).rejects.toMatchObject({
+      reason: "unreachable",
+      message: expect.stringContaining(`vault-0: another cluster's (${fixture.server.clusterId})`),
+    });
+    expect(loginsOf(fixture.server)).toEqual([]);
   });
 });
 
 describe("a token of ours", () => {
   it("that was revoked under us is found out by a denied call, and the next call has another", async () => {
-    await using world = await startWorld();
-    const { server, cluster } = world;
+    await using fixture = await startFixture();
+    const { server, cluster } = fixture;
     const [node] = cluster.nodes;
     await node?.raftConfiguration();
     const [revoked] = server.logins.living();
@@ -144,15 +146,15 @@ describe("a token of ours", () => {
 
     await expect(node?.raftConfiguration()).rejects.toMatchObject({ reason: "denied" });
 
-    await world.time.advance(2000);
+    await fixture.time.advance(2000);
     await waitFor("a call with another token", async () => await node?.raftConfiguration());
     expect(server.logins.living()).not.toContain(revoked);
     expect(loginsOf(server)).toHaveLength(2);
   });
 
   it("whose policy lacks a line stays, however often a call is denied", async () => {
-    await using world = await startWorld();
-    const { server, cluster } = world;
+    await using fixture = await startFixture();
+    const { server, cluster } = fixture;
     const [node] = cluster.nodes;
     for (let scrape = 0; scrape < 5; scrape += 1) {
       await expect(node?.autopilotState()).rejects.toMatchObject({
@@ -168,8 +170,8 @@ describe("a token of ours", () => {
   });
 
   it("is renewed before it expires", async () => {
-    await using world = await startWorld();
-    const { server, cluster, time } = world;
+    await using fixture = await startFixture();
+    const { server, cluster, time } = fixture;
     await cluster.nodes[0]?.raftConfiguration();
     const [token] = server.logins.living();
     for (let hour = 0; hour < 5; hour += 1) {
@@ -181,7 +183,7 @@ describe("a token of ours", () => {
   });
 });
 
-type World = AsyncDisposable & {
+type Fixture = AsyncDisposable & {
   readonly server: SimulatedCluster;
   readonly cluster: VaultCluster;
   readonly time: ManualTime;
@@ -189,11 +191,11 @@ type World = AsyncDisposable & {
   readonly setSecret: (secret: string) => Promise<void>;
 };
 
-async function startWorld(
+async function startFixture(
   method: (typeof methods)[number] = methods[0],
   nodesOf: (server: SimulatedCluster) => ClusterAddress["nodes"] = ({ nodes }) => [...nodes],
   extra: Partial<ClusterAddress> = {},
-): Promise<World> {
+): Promise<Fixture> {
   const directory = await temporaryDirectory();
   const time = createManualTime();
   const server = await startSimulatedCluster({ clock: time.clock, clusterName: "prod" });

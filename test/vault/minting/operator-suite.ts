@@ -11,7 +11,7 @@ import type { PolicyRule } from "../../../src/lib/vault-policy.ts";
 import type { OperatorCall, OperatorSession } from "../../../src/vault/cluster.ts";
 import { prefixRevocation } from "../../../src/vault/endpoints/leases.ts";
 import { peerRemoval } from "../../../src/vault/endpoints/raft.ts";
-import { startOperatorWorld, type OperatorWorld } from "./operator-world.ts";
+import { startOperatorFixture, type OperatorFixture } from "./operator-fixture.ts";
 
 const ACTION = "vault.raft-remove-peer";
 const CALL: OperatorCall = { action: ACTION, run: "run-7f2", step: "remove", ttlMs: 30_000 };
@@ -41,38 +41,38 @@ const FORBIDDEN = [
 export function operatorSuite(product: ServerProduct): void {
   // Vault has namespaces only in its Enterprise edition, and seals no standby.
   const onOpenBao = product === "openbao" ? it : it.skip;
-  let world: OperatorWorld;
+  let fixture: OperatorFixture;
 
   beforeAll(async () => {
-    world = await startOperatorWorld(product);
+    fixture = await startOperatorFixture(product);
   });
 
   afterAll(async () => {
-    await world[Symbol.asyncDispose]();
+    await fixture[Symbol.asyncDispose]();
   });
 
   beforeEach(() => {
-    world.exchanges.length = 0;
-    world.log.length = 0;
-    world.lie = () => undefined;
+    fixture.exchanges.length = 0;
+    fixture.log.length = 0;
+    fixture.lie = () => undefined;
   });
 
   afterEach(() => {
-    expect(tokensIn(world, world.log)).toEqual([]);
+    expect(tokensIn(fixture, fixture.log)).toEqual([]);
   });
 
   it.each(policies())(
     "for $action may do what its policy says and nothing else, for the step's time",
     async (policy) => {
-      const session = await world.cluster.operator.open({ ...CALL, action: policy.action }, {});
-      const token = minted(world);
+      const session = await fixture.cluster.operator.open({ ...CALL, action: policy.action }, {});
+      const token = minted(fixture);
       const others = policies().flatMap(({ rules }) => rules);
       const paths = [...new Set([...policy.rules, ...others].map(({ path }) => samplePath(path)).concat(FORBIDDEN))];
-      const { data: held } = (await world.asRoot("POST", "sys/capabilities", { token, paths })) as Data<
+      const { data: held } = (await fixture.asRoot("POST", "sys/capabilities", { token, paths })) as Data<
         Record<string, string[]>
       >;
       expect(held).toEqual(Object.fromEntries(paths.map((path) => [path, expected(policy.rules, path)])));
-      expect(await lookUp(world, token)).toMatchObject({
+      expect(await lookUp(fixture, token)).toMatchObject({
         policies: [`sealwatch-${policy.action.replace(".", "-")}`],
         display_name: "token-sealwatch-run-7f2",
         meta: { run: "run-7f2", step: "remove" },
@@ -87,21 +87,21 @@ export function operatorSuite(product: ServerProduct): void {
   );
 
   it("cannot be renewed, by itself or by root", async () => {
-    await using session = await opened(world);
-    const token = minted(world);
-    expect(await world.withToken(token, "POST", "auth/token/renew-self")).toBe(403);
-    const active = await world.bao.activeNode();
-    const { statusCode, body } = await world.bao.call(active, "POST", "auth/token/renew", { token });
+    await using session = await opened(fixture);
+    const token = minted(fixture);
+    expect(await fixture.withToken(token, "POST", "auth/token/renew-self")).toBe(403);
+    const active = await fixture.bao.activeNode();
+    const { statusCode, body } = await fixture.bao.call(active, "POST", "auth/token/renew", { token });
     expect({ statusCode, body }).toEqual({ statusCode: 400, body: { errors: ["lease is not renewable"] } });
     expect(session.revoked()).toBe(false);
   });
 
   it("makes the call, dies with the step, and a stolen copy of it fails on every node", async () => {
-    const session = await world.cluster.operator.open(CALL, {});
-    const [login = "", token = ""] = world.tokens();
+    const session = await fixture.cluster.operator.open(CALL, {});
+    const [login = "", token = ""] = fixture.tokens();
     const node = await session.cluster.activeNode();
     await node.change(peerRemoval("nobody"));
-    expect(world.exchanges.at(-1)).toMatchObject({ path: "sys/storage/raft/remove-peer", token, statusCode: 204 });
+    expect(fixture.exchanges.at(-1)).toMatchObject({ path: "sys/storage/raft/remove-peer", token, statusCode: 204 });
 
     const ended = await session.end();
 
@@ -109,23 +109,23 @@ export function operatorSuite(product: ServerProduct): void {
       revoked: "verified",
       text: `the token of this call was revoked; ${node.name} does not know it any more`,
     });
-    for (const stolenAt of world.bao.nodes) {
-      expect(await world.withToken(token, "POST", "sys/storage/raft/remove-peer", stolenAt)).toBe(403);
-      expect(await world.withToken(token, "GET", "sys/internal/ui/mounts", stolenAt)).toBe(403);
-      expect(await world.withToken(login, "GET", "sys/internal/ui/mounts", stolenAt)).toBe(403);
-      expect(await world.withToken(login, "POST", "auth/token/create/sealwatch-operator", stolenAt)).toBe(403);
+    for (const stolenAt of fixture.bao.nodes) {
+      expect(await fixture.withToken(token, "POST", "sys/storage/raft/remove-peer", stolenAt)).toBe(403);
+      expect(await fixture.withToken(token, "GET", "sys/internal/ui/mounts", stolenAt)).toBe(403);
+      expect(await fixture.withToken(login, "GET", "sys/internal/ui/mounts", stolenAt)).toBe(403);
+      expect(await fixture.withToken(login, "POST", "auth/token/create/sealwatch-operator", stolenAt)).toBe(403);
     }
     expect(await session.end()).toBe(ended);
   });
 
   it("leads from Vault's audit log back to the run and its step", async () => {
     const run = "run-in-the-audit-log";
-    const session = await world.cluster.operator.open({ ...CALL, run }, {});
+    const session = await fixture.cluster.operator.open({ ...CALL, run }, {});
     const node = await session.cluster.activeNode();
     await node.change(peerRemoval("nobody"));
     await session.end();
     const [{ file } = { file: "" }] = AUDIT_DEVICES;
-    const log = await readFile(join(world.bao.node(node.name).directory, file), "utf8");
+    const log = await readFile(join(fixture.bao.node(node.name).directory, file), "utf8");
     const lines = log.split("\n").filter((line) => line.includes(run));
     const calls = lines.map((line) => JSON.parse(line) as AuditLine).filter(({ type }) => type === "response");
     expect(
@@ -135,71 +135,71 @@ export function operatorSuite(product: ServerProduct): void {
       name: `token-sealwatch-${run}`,
       meta: { run, step: "remove" },
     });
-    for (const token of world.tokens()) expect(log).not.toContain(token);
+    for (const token of fixture.tokens()) expect(log).not.toContain(token);
   });
 
   it("is refused here after the step, before anything is sent", async () => {
-    const session = await world.cluster.operator.open(CALL, {});
+    const session = await fixture.cluster.operator.open(CALL, {});
     const node = await session.cluster.activeNode();
     await session.end();
-    const before = world.exchanges.length;
+    const before = fixture.exchanges.length;
     const late = await failureOf(node.change(peerRemoval("nobody")));
     expect(late.message).toMatch(/^cannot call vault-\d of prod any more: the step is over/u);
-    expect(world.exchanges.length).toBe(before);
+    expect(fixture.exchanges.length).toBe(before);
   });
 
   it("is there for nobody without an approval, and reading does not need it", async () => {
-    const node = await world.cluster.activeNode();
-    const before = world.exchanges.length;
+    const node = await fixture.cluster.activeNode();
+    const before = fixture.exchanges.length;
     expect(await failureOf(node.change(peerRemoval("nobody")))).toMatchObject({
       reason: "denied",
       message:
         "cannot give a token for actions on prod: no approval, no token; clusters[].operator mints one for each approved call",
     });
-    expect(world.exchanges.length).toBe(before);
+    expect(fixture.exchanges.length).toBe(before);
   });
 
   it("is in no log, no error and nothing that can be printed", async () => {
-    const session = await world.cluster.operator.open(CALL, {});
+    const session = await fixture.cluster.operator.open(CALL, {});
     const node = await session.cluster.activeNode();
     const failure = await failureOf(node.read({ path: "sys/mounts", token: "read", response: anything }));
-    world.lie = (_, path) => (path === "sys/storage/raft/remove-peer" ? echo(minted(world)) : undefined);
+    fixture.lie = (_, path) => (path === "sys/storage/raft/remove-peer" ? echo(minted(fixture)) : undefined);
     const echoed = await failureOf(node.change(peerRemoval("nobody")));
-    world.lie = () => undefined;
+    fixture.lie = () => undefined;
     const ended = await session.end();
     expect(echoed.message).toContain("<redacted Vault token>");
     // The search would find one.
-    expect(tokensIn(world, { nested: [{ token: minted(world) }] })).toHaveLength(1);
-    expect(world.tokens()).toHaveLength(2);
-    expect(tokensIn(world, [session, world.cluster, failure, echoed, ended, world.log])).toEqual([]);
-    expect(world.log.map(([, message]) => message)).toEqual([
+    expect(tokensIn(fixture, { nested: [{ token: minted(fixture) }] })).toHaveLength(1);
+    expect(fixture.tokens()).toHaveLength(2);
+    expect(tokensIn(fixture, [session, fixture.cluster, failure, echoed, ended, fixture.log])).toEqual([]);
+    expect(fixture.log.map(([, message]) => message)).toEqual([
       "minted a token for one call",
       "revoked the token of a call",
     ]);
   });
 
   it("is revoked although the node that minted it has stepped down meanwhile", async () => {
-    const session = await world.cluster.operator.open(CALL, {});
-    const token = minted(world);
-    await world.asRoot("POST", "sys/step-down", {});
+    const session = await fixture.cluster.operator.open(CALL, {});
+    const token = minted(fixture);
+    await fixture.asRoot("POST", "sys/step-down", {});
     expect(await session.end()).toMatchObject({ revoked: "verified" });
-    expect(await world.withToken(token, "GET", "sys/internal/ui/mounts")).toBe(403);
+    expect(await fixture.withToken(token, "GET", "sys/internal/ui/mounts")).toBe(403);
   });
 
   onOpenBao("is made, used and revoked in the namespace of its login", async () => {
-    await world.asRoot("POST", "sys/namespaces/team", {});
-    const { cluster, close } = await world.inNamespace("team");
+    await fixture.asRoot("POST", "sys/namespaces/team", {});
+    const { cluster, close } = await fixture.inNamespace("team");
     try {
       const session = await cluster.operator.open({ ...CALL, action: "vault.revoke-prefix" }, {});
-      const token = minted(world);
+      const token = minted(fixture);
       await (await session.cluster.activeNode()).change(prefixRevocation("auth/approle/none/"));
-      expect(world.exchanges.at(-1)).toMatchObject({
+      expect(fixture.exchanges.at(-1)).toMatchObject({
         path: expect.stringMatching(/^sys\/leases\/revoke-prefix\//u),
         token,
       });
-      expect(await world.withToken(token, "GET", "team/sys/internal/ui/mounts")).toBe(200);
+      expect(await fixture.withToken(token, "GET", "team/sys/internal/ui/mounts")).toBe(200);
       expect(await session.end()).toMatchObject({ revoked: "verified" });
-      expect(await world.withToken(token, "GET", "team/sys/internal/ui/mounts")).toBe(403);
+      expect(await fixture.withToken(token, "GET", "team/sys/internal/ui/mounts")).toBe(403);
     } finally {
       await close();
     }
@@ -207,8 +207,8 @@ export function operatorSuite(product: ServerProduct): void {
 
   const tooMuch: readonly {
     name: string;
-    make: (world: OperatorWorld) => Promise<unknown>;
-    undo?: (world: OperatorWorld) => Promise<unknown>;
+    make: (fixture: OperatorFixture) => Promise<unknown>;
+    undo?: (fixture: OperatorFixture) => Promise<unknown>;
     why: string;
   }[] = [
     {
@@ -235,31 +235,31 @@ export function operatorSuite(product: ServerProduct): void {
   ];
 
   it.each(tooMuch)("is not used when $name, and is dead when that is said", async ({ make, undo, why }) => {
-    await make(world);
-    world.exchanges.length = 0;
+    await make(fixture);
+    fixture.exchanges.length = 0;
     try {
-      const refused = await failureOf(world.cluster.operator.open(CALL, {}));
+      const refused = await failureOf(fixture.cluster.operator.open(CALL, {}));
       expect(refused.reason).toBe("refused");
       expect(refused.message).toContain(
         `cannot use the credential that prod gave for ${ACTION}: ${why}. It was not used: `,
       );
-      expect(tokensIn(world, refused)).toEqual([]);
-      expect(world.tokens().length).toBeGreaterThan(0);
+      expect(tokensIn(fixture, refused)).toEqual([]);
+      expect(fixture.tokens().length).toBeGreaterThan(0);
       // An orphan is the one that nobody can revoke: it was made for the step's time, and it is said how long that is.
-      const [login, ...children] = world.tokens();
-      expect(await world.withToken(login ?? "", "GET", "sys/internal/ui/mounts")).toBe(403);
+      const [login, ...children] = fixture.tokens();
+      expect(await fixture.withToken(login ?? "", "GET", "sys/internal/ui/mounts")).toBe(403);
       const lives = why.startsWith("it outlives") ? 200 : 403;
-      for (const child of children) expect(await world.withToken(child, "GET", "sys/internal/ui/mounts")).toBe(lives);
+      for (const child of children) expect(await fixture.withToken(child, "GET", "sys/internal/ui/mounts")).toBe(lives);
       expect(refused.message).toMatch(lives === 200 ? /it expires by \d{4}-/u : /the token of this call was revoked/u);
     } finally {
-      await undo?.(world);
-      await world.repair();
+      await undo?.(fixture);
+      await fixture.repair();
     }
   });
 
   const refusals: readonly {
     name: string;
-    make: (world: OperatorWorld) => Promise<unknown>;
+    make: (fixture: OperatorFixture) => Promise<unknown>;
     says: readonly string[];
   }[] = [
     {
@@ -294,72 +294,72 @@ export function operatorSuite(product: ServerProduct): void {
   ];
 
   it.each(refusals)("says what to do when $name", async ({ make, says }) => {
-    await make(world);
-    const refused = await failureOf(world.cluster.operator.open(CALL, {}));
+    await make(fixture);
+    const refused = await failureOf(fixture.cluster.operator.open(CALL, {}));
     for (const message of says) expect(refused.message).toContain(message);
-    await world.repair();
+    await fixture.repair();
   });
 
   it("is not believed to be dead because somebody says so: a revocation that does nothing is found out", async () => {
-    const session = await world.cluster.operator.open({ ...CALL, ttlMs: 8000 }, {});
-    const token = minted(world);
-    world.lie = (_, path) => (path === "auth/token/revoke-self" ? { statusCode: 204 } : undefined);
+    const session = await fixture.cluster.operator.open({ ...CALL, ttlMs: 8000 }, {});
+    const token = minted(fixture);
+    fixture.lie = (_, path) => (path === "auth/token/revoke-self" ? { statusCode: 204 } : undefined);
     const { text, revoked } = await session.end();
     expect(revoked).toBe("unverified");
     expect(text).toMatch(
       /^it could not be proved that the token of this call is revoked \(vault-\d still knows it\); it expires by 2\d{3}-.* UTC$/u,
     );
-    expect(await world.withToken(token, "GET", "sys/internal/ui/mounts")).toBe(200);
-    for (const node of world.bao.nodes) await dead(world, token, node.name);
+    expect(await fixture.withToken(token, "GET", "sys/internal/ui/mounts")).toBe(200);
+    for (const node of fixture.bao.nodes) await dead(fixture, token, node.name);
   });
 
   it("expires by itself when the node that minted it is frozen, and the step does not wait for it", async () => {
-    const session = await world.cluster.operator.open({ ...CALL, ttlMs: 12_000 }, {});
-    const token = minted(world);
-    const [active, ...others] = await inOrder(world);
+    const session = await fixture.cluster.operator.open({ ...CALL, ttlMs: 12_000 }, {});
+    const token = minted(fixture);
+    const [active, ...others] = await inOrder(fixture);
     active.suspend();
     try {
       const begun = performance.now();
       await session.end();
       // 5 s is the promise; a machine that is busy with other tests may add to it, never the whole election again.
       expect(performance.now() - begun).toBeLessThan(8000);
-      for (const node of others) await dead(world, token, node.name);
+      for (const node of others) await dead(fixture, token, node.name);
     } finally {
       active.resume();
     }
   });
 
   it("expires by itself when there is no quorum to revoke it, and says until when it may live", async () => {
-    const session = await world.cluster.operator.open({ ...CALL, ttlMs: 12_000 }, {});
-    const token = minted(world);
-    const [active, other, last] = await inOrder(world);
+    const session = await fixture.cluster.operator.open({ ...CALL, ttlMs: 12_000 }, {});
+    const token = minted(fixture);
+    const [active, other, last] = await inOrder(fixture);
     await Promise.all([active.kill(), other.kill()]);
     const { text, revoked } = await session.end();
     expect(revoked).toBe("unverified");
     expect(text).toMatch(/it expires by 2\d{3}-\d\d-\d\d \d\d:\d\d:\d\d UTC$/u);
     await Promise.all([active, other].map(async (node) => await node.start()));
     await Promise.all([active, other].map(async (node) => await node.unseal()));
-    await dead(world, token, last.name);
+    await dead(fixture, token, last.name);
   });
 
   onOpenBao("seals every node, standbys first; then it cannot be had or revoked, and dies by its time", async () => {
     const sealing = { ...CALL, action: "vault.seal-cluster", ttlMs: 12_000 };
-    const [active, ...standbys] = await inOrder(world);
-    const session = await world.cluster.operator.open(sealing, {});
-    const token = minted(world);
+    const [active, ...standbys] = await inOrder(fixture);
+    const session = await fixture.cluster.operator.open(sealing, {});
+    const token = minted(fixture);
     for (const { name } of [...standbys, active]) await session.cluster.node(name).seal();
-    const seals = world.exchanges.filter(({ path }) => path === "sys/seal");
+    const seals = fixture.exchanges.filter(({ path }) => path === "sys/seal");
     // OpenBao's standbys return 500 for some 100 ms, because they have not heard of the token yet: the call retries.
     expect(seals.filter(({ statusCode }) => statusCode === 204).map(({ node }) => node)).toHaveLength(3);
     expect(seals.every((seal) => seal.token === token)).toBe(true);
     const { text, revoked } = await session.end();
     expect(revoked).toBe("unverified");
     expect(text).toMatch(/no node is unsealed .*; it expires by /u);
-    const refused = await failureOf(world.cluster.operator.open(CALL, {}));
+    const refused = await failureOf(fixture.cluster.operator.open(CALL, {}));
     expect(refused.reason).toBe("sealed");
     expect(refused.message).toContain("only a serving cluster mints and revokes tokens");
-    for (const node of world.bao.nodes) await node.unseal();
-    for (const node of world.bao.nodes) await dead(world, token, node.name);
+    for (const node of fixture.bao.nodes) await node.unseal();
+    for (const node of fixture.bao.nodes) await dead(fixture, token, node.name);
   });
 }
 
@@ -389,14 +389,14 @@ function expected(rules: readonly PolicyRule[], path: string): unknown {
 }
 
 /** The token that was minted last. */
-function minted(world: OperatorWorld): string {
-  const token = world.tokens().at(-1);
+function minted(fixture: OperatorFixture): string {
+  const token = fixture.tokens().at(-1);
   if (token === undefined) throw new Error("Vault gave no token");
   return token;
 }
 
-async function lookUp(world: OperatorWorld, token: string): Promise<unknown> {
-  return ((await world.asRoot("POST", "auth/token/lookup", { token })) as Data<unknown>).data;
+async function lookUp(fixture: OperatorFixture, token: string): Promise<unknown> {
+  return ((await fixture.asRoot("POST", "auth/token/lookup", { token })) as Data<unknown>).data;
 }
 
 type Failure = { readonly reason: string; readonly message: string };
@@ -409,18 +409,18 @@ async function failureOf(task: Promise<unknown>): Promise<Failure> {
 }
 
 /** The tokens of the test that can be read from something, by printing or by its JSON. */
-function tokensIn(world: OperatorWorld, ...things: readonly unknown[]): readonly string[] {
+function tokensIn(fixture: OperatorFixture, ...things: readonly unknown[]): readonly string[] {
   const options = { depth: 12, showHidden: true, maxArrayLength: null, maxStringLength: null, getters: false } as const;
   const printed = things.map((thing) => inspect(thing, options)).join("\n");
-  return world.tokens().filter((token) => printed.includes(token));
+  return fixture.tokens().filter((token) => printed.includes(token));
 }
 
 function echo(token: string) {
   return { statusCode: 500, body: { errors: [`a proxy that repeats what it was sent: ${token}`] } };
 }
 
-async function opened(world: OperatorWorld): Promise<AsyncDisposable & { readonly revoked: () => boolean }> {
-  const session: OperatorSession = await world.cluster.operator.open(CALL, {});
+async function opened(fixture: OperatorFixture): Promise<AsyncDisposable & { readonly revoked: () => boolean }> {
+  const session: OperatorSession = await fixture.cluster.operator.open(CALL, {});
   let over = false;
   return {
     revoked: () => over,
@@ -431,24 +431,24 @@ async function opened(world: OperatorWorld): Promise<AsyncDisposable & { readonl
 }
 
 /** Gives the login's entity these policies, by the only alias that there is. */
-async function entity(world: OperatorWorld, names: readonly string[]): Promise<unknown> {
-  const { data } = (await world.asRoot("GET", "identity/entity/id?list=true")) as Data<{ keys: readonly string[] }>;
-  return await world.asRoot("POST", `identity/entity/id/${data.keys[0]}`, { policies: names });
+async function entity(fixture: OperatorFixture, names: readonly string[]): Promise<unknown> {
+  const { data } = (await fixture.asRoot("GET", "identity/entity/id?list=true")) as Data<{ keys: readonly string[] }>;
+  return await fixture.asRoot("POST", `identity/entity/id/${data.keys[0]}`, { policies: names });
 }
 
-async function role(world: OperatorWorld, settings: object): Promise<unknown> {
-  return await world.asRoot("POST", "auth/token/roles/sealwatch-operator", settings);
+async function role(fixture: OperatorFixture, settings: object): Promise<unknown> {
+  return await fixture.asRoot("POST", "auth/token/roles/sealwatch-operator", settings);
 }
 
 /** Waits until a node says that it does not know the token. */
-async function dead(world: OperatorWorld, token: string, name: string): Promise<void> {
+async function dead(fixture: OperatorFixture, token: string, name: string): Promise<void> {
   await waitFor(`${name} not to know the token`, async () => {
-    const code = await world.withToken(token, "GET", "sys/internal/ui/mounts", world.bao.node(name));
+    const code = await fixture.withToken(token, "GET", "sys/internal/ui/mounts", fixture.bao.node(name));
     return code === 403 ? true : undefined;
   });
 }
 
-async function inOrder({ bao }: OperatorWorld) {
+async function inOrder({ bao }: OperatorFixture) {
   const active = await bao.activeNode();
   const [other, last] = bao.nodes.filter(({ name }) => name !== active.name);
   if (other === undefined || last === undefined) throw new Error("three nodes were started");

@@ -22,17 +22,17 @@ export type Lie = (
 export type RecordingProxy = AsyncDisposable & { readonly address: string };
 
 /** The state that a proxy shares with its test. */
-export type ProxyWorld = { readonly exchanges: Exchange[]; lie: Lie };
+export type ProxyState = { readonly exchanges: Exchange[]; lie: Lie };
 
 /** Starts a proxy to an HTTP address on a free loopback port. */
-export async function startRecordingProxy(node: string, target: string, world: ProxyWorld): Promise<RecordingProxy> {
+export async function startRecordingProxy(node: string, target: string, state: ProxyState): Promise<RecordingProxy> {
   const server = createServer((incoming, outgoing) => {
     const path = (incoming.url ?? "").replace("/v1/", "");
-    const lie = world.lie(incoming.method ?? "", path);
+    const lie = state.lie(incoming.method ?? "", path);
     const respond = (statusCode: number, response: string): void => {
       const token = incoming.headers["x-vault-token"];
       const { method = "" } = incoming;
-      world.exchanges.push({ node, method, path, token: token?.toString(), statusCode, response });
+      state.exchanges.push({ node, method, path, token: token?.toString(), statusCode, response });
     };
     if (lie === undefined) {
       forward(target, incoming, outgoing, respond);

@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import { jest } from "@jest/globals";
 import { exportJWK, generateKeyPair } from "jose";
 import { Provider } from "oidc-provider";
-import { CLIENT_SECRET } from "../sign-in-world.ts";
+import { CLIENT_SECRET } from "../sign-in-fixture.ts";
 import { CLIENT_ID } from "./recipes.ts";
 
 /** What a vendor knows and says of bob. A claim is sent only with the scope that `scopes` gives it. */

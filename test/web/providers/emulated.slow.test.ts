@@ -1,5 +1,5 @@
 import { describe, expect, it, jest } from "@jest/globals";
-import { CLIENT_SECRET, startSignInWorld } from "../sign-in-world.ts";
+import { CLIENT_SECRET, startSignInFixture } from "../sign-in-fixture.ts";
 import { ENTRA_ID, GOOGLE, OKTA, STANDARD, startEmulatedProvider, type Vendor } from "./emulated-provider.ts";
 import { recipe } from "./recipes.ts";
 import { newVisitor } from "./visit.ts";
@@ -11,16 +11,16 @@ const BOB_APPROVES = /You are bob Role approver/u;
 async function start(heading: string, vendor: Vendor, changes: Parameters<typeof recipe>[1] = {}) {
   await using stack = new AsyncDisposableStack();
   const provider = stack.use(await startEmulatedProvider(vendor));
-  const world = stack.use(await startSignInWorld(await recipe(heading, { issuer: provider.issuer, ...changes })));
-  provider.allow(`${world.app.address}/sign-in/callback`);
+  const fixture = stack.use(await startSignInFixture(await recipe(heading, { issuer: provider.issuer, ...changes })));
+  provider.allow(`${fixture.app.address}/sign-in/callback`);
   const owned = stack.move();
   return {
     /** The page on which a new visitor lands, and what was logged and requested from the provider meanwhile. */
     signIn: async (now: Partial<Vendor> = {}) => {
       Object.assign(provider, { vendor: { ...vendor, ...now }, paths: [] });
-      const before = world.log().length;
-      const page = await newVisitor()(`${world.app.address}/sign-in`);
-      return { ...page, log: world.log().slice(before), paths: provider.paths };
+      const before = fixture.log().length;
+      const page = await newVisitor()(`${fixture.app.address}/sign-in`);
+      return { ...page, log: fixture.log().slice(before), paths: provider.paths };
     },
     [Symbol.asyncDispose]: async () => await owned.disposeAsync(),
   };

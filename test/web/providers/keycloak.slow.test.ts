@@ -3,7 +3,7 @@ import { requireBinary } from "../../support/binaries.ts";
 import { startLoopbackServer } from "../../support/loopback-server.ts";
 import { describeWith } from "../../support/real.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
-import { CLIENT_SECRET, startSignInWorld, type SignInWorld } from "../sign-in-world.ts";
+import { CLIENT_SECRET, startSignInFixture, type SignInFixture } from "../sign-in-fixture.ts";
 import { CLIENT_ID, recipe } from "./recipes.ts";
 import { newVisitor } from "./visit.ts";
 
@@ -83,15 +83,15 @@ describeWith(["keycloak"], "the manual's recipe at a real Keycloak", () => {
 
   afterAll(async () => await resources.disposeAsync());
 
-  async function start({ scopes, ...setting }: Setting = {}): Promise<SignInWorld> {
+  async function start({ scopes, ...setting }: Setting = {}): Promise<SignInFixture> {
     const audience = `${CLIENT_ID}-${++clients}`;
     const changes = { issuer: `${address}/realms/ops`, oidc: { audience }, ...(scopes && { scopes }) };
-    const world = await startSignInWorld(await recipe("Keycloak", changes));
-    await create("realms/ops/clients", clientOf(audience, world.app.address, setting));
-    return world;
+    const fixture = await startSignInFixture(await recipe("Keycloak", changes));
+    await create("realms/ops/clients", clientOf(audience, fixture.app.address, setting));
+    return fixture;
   }
 
-  async function signIn({ app }: SignInWorld, username: string): Promise<string> {
+  async function signIn({ app }: SignInFixture, username: string): Promise<string> {
     const visit = newVisitor();
     const { html, text } = await visit(`${app.address}/sign-in`);
     const action = /id="kc-form-login"[^>]* action="([^"]+)"/u.exec(html)?.[1]?.replaceAll("&amp;", "&");
@@ -99,25 +99,25 @@ describeWith(["keycloak"], "the manual's recipe at a real Keycloak", () => {
   }
 
   it("signs bob in as an approver, and refuses an unverified address", async () => {
-    await using world = await start();
+    await using fixture = await start();
 
-    expect(await signIn(world, "bob")).toContain("You are bob Role approver");
-    expect(await signIn(world, "eve")).toMatch(/Sign-in failed.*verified at the provider/u);
+    expect(await signIn(fixture, "bob")).toContain("You are bob Role approver");
+    expect(await signIn(fixture, "eve")).toMatch(/Sign-in failed.*verified at the provider/u);
   });
 
   it("finds groups that are only at userinfo", async () => {
-    await using world = await start({ inIdToken: false });
+    await using fixture = await start({ inIdToken: false });
 
-    expect(await signIn(world, "bob")).toContain("You are bob Role approver");
+    expect(await signIn(fixture, "bob")).toContain("You are bob Role approver");
   });
 
   it.each([
     [{ scopes: ["email", "groups"] }, "signIn.oidc.scopes", "Invalid scopes"],
     [{ secret: "another-secret" }, "signIn.oidc.clientSecret", "Invalid client"],
   ])("with %j blames %s, and logs Keycloak's error description", async (setting, key, description) => {
-    await using world = await start(setting);
+    await using fixture = await start(setting);
 
-    expect(await signIn(world, "bob")).toContain(key);
-    expect(world.log()).toContain(`"description":"${description}`);
+    expect(await signIn(fixture, "bob")).toContain(key);
+    expect(fixture.log()).toContain(`"description":"${description}`);
   });
 });

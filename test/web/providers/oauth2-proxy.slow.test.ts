@@ -2,13 +2,13 @@ import { afterAll, beforeAll, expect, it } from "@jest/globals";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { findFreePorts } from "../../../src/demo/openbao/free-ports.ts";
-import { seeRun } from "../../acceptance/night-world.ts";
+import { seeRun } from "../../acceptance/night-fixture.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { startLoopbackServer } from "../../support/loopback-server.ts";
 import { portsOfWorker } from "../../support/ports.ts";
 import { describeWith } from "../../support/real.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
-import { CLIENT_SECRET, fieldOf, gateOf, startSignInWorld, type SignInWorld } from "../sign-in-world.ts";
+import { CLIENT_SECRET, fieldOf, gateOf, startSignInFixture, type SignInFixture } from "../sign-in-fixture.ts";
 import { STANDARD, startEmulatedProvider } from "./emulated-provider.ts";
 import { CLIENT_ID, recipe } from "./recipes.ts";
 import { newVisitor } from "./visit.ts";
@@ -16,7 +16,7 @@ import { newVisitor } from "./visit.ts";
 describeWith(["oauth2-proxy"], "the manual's recipe behind oauth2-proxy", () => {
   const resources = new AsyncDisposableStack();
   let provider: Awaited<ReturnType<typeof startEmulatedProvider>>;
-  let world: SignInWorld;
+  let fixture: SignInFixture;
   let address = "";
 
   beforeAll(async () => {
@@ -49,7 +49,7 @@ describeWith(["oauth2-proxy"], "the manual's recipe behind oauth2-proxy", () => 
     resources.defer(async () => await proxy.process.kill());
     ({ address } = proxy);
     const config = { ...(await recipe("Behind a proxy")), listen: `127.0.0.1:${own}`, externalUrl: address };
-    world = resources.use(await startSignInWorld(config));
+    fixture = resources.use(await startSignInFixture(config));
   });
 
   afterAll(async () => await resources.disposeAsync());
@@ -66,13 +66,13 @@ describeWith(["oauth2-proxy"], "the manual's recipe behind oauth2-proxy", () => 
     const form = { digest, "input.cluster": "prod", how: "run" };
     const { pathname } = new URL((await alice.visit(`${address}/runbooks/hand-over`, { form })).url);
     const runId = pathname.slice("/runs/".length);
-    const gate = gateOf(await seeRun(world.app, runId, "waits at a gate", (loaded) => gateOf(loaded) !== undefined));
+    const gate = gateOf(await seeRun(fixture.app, runId, "waits at a gate", (loaded) => gateOf(loaded) !== undefined));
     const approval = { form: { type: "approve", gateId: gate?.id ?? "", planHash: gate?.planHash ?? "" } };
 
     expect(bob.text).toContain("You are bob Role approver");
     expect((await alice.visit(address + pathname, approval)).text).toContain("another person must approve");
     await bob.visit(address + pathname, approval);
-    await seeRun(world.app, runId, "has ended", ({ run }) => run.status === "finished");
+    await seeRun(fixture.app, runId, "has ended", ({ run }) => run.status === "finished");
   });
 
   it("believes no header that the browser sent", async () => {

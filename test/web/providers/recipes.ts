@@ -7,7 +7,7 @@ type Changes = { readonly issuer?: string; readonly scopes?: readonly string[]; 
 
 export const CLIENT_ID = "sealwatch";
 
-/** The configuration below a heading of the manual, with the secrets of `startSignInWorld` and this issuer. */
+/** The configuration below a heading of the manual, with the secrets of `startSignInFixture` and this issuer. */
 export async function recipe(heading: string, { issuer, scopes, oidc }: Changes = {}) {
   const page = await readFile("docs/sign-in.md", "utf8");
   const [, text = ""] = new RegExp(`^#+ ${heading}\n[^]*?\`\`\`yaml\n([^]*?)\`\`\``, "mu").exec(page) ?? [];

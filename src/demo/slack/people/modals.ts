@@ -56,9 +56,9 @@ function applyResponse({ workspace }: PeopleContext, held: StandInView, payload:
   }
 }
 
-type World = PeopleContext["workspace"];
+type Workspace = PeopleContext["workspace"];
 
-function goodView(workspace: World, payload: Part): Part {
+function goodView(workspace: Workspace, payload: Part): Part {
   const refused = checkView(payload["view"], "modal", workspace);
   if (refused === undefined) return payload["view"] as Part;
   throw new Error(
@@ -66,7 +66,7 @@ function goodView(workspace: World, payload: Part): Part {
   );
 }
 
-function showErrors(workspace: World, held: StandInView, errors: Readonly<Record<string, string>>): Submission {
+function showErrors(workspace: Workspace, held: StandInView, errors: Readonly<Record<string, string>>): Submission {
   const inputs = inputsOf(held.view);
   const stray = Object.keys(errors).find((id) => !inputs.some(({ blockId }) => blockId === id));
   if (stray !== undefined)

@@ -8,7 +8,7 @@ import { startPods, type Pods } from "../support/kubernetes/pods.ts";
 import { createServiceAccount, type ServiceAccount } from "../support/kubernetes/service-account.ts";
 import { openBaoForTest } from "../support/openbao.ts";
 
-export type RealWorld = AsyncDisposable & {
+export type RealFixture = AsyncDisposable & {
   readonly api: KubernetesApi;
   readonly cluster: OpenBaoCluster;
   readonly pods: Pods;
@@ -22,7 +22,7 @@ const LOCATION = { namespace: "vault", statefulSet: "vault" };
 const selfHealing = SELF_HEALER_KINDS.map((kind) => ({ kind, namespace: "deploy", name: "vault" }));
 
 /** Three real nodes with a Shamir seal, as the pods of a StatefulSet with the strategy `RollingUpdate`. */
-export async function startRealWorld(product: ServerProduct): Promise<RealWorld> {
+export async function startRealFixture(product: ServerProduct): Promise<RealFixture> {
   await using stack = new AsyncDisposableStack();
   const api = stack.use(await startKubernetesApi());
   const cluster = stack.use(await openBaoForTest({ product, nodes: 3, multiplier: 5 }));

@@ -10,7 +10,7 @@ import { waitFor } from "../../src/demo/wait-for.ts";
 import { builtinRunbooks } from "../../src/lib/package/files.ts";
 import type { LoadedRun } from "../../src/runs/runner/ports.ts";
 import { startSimulatedCluster } from "../../src/sandbox/vault/simulated-cluster.ts";
-import { seeRun, settingsOf } from "../acceptance/night-world.ts";
+import { seeRun, settingsOf } from "../acceptance/night-fixture.ts";
 import { ACCESS, USERS } from "../support/slack-people.ts";
 import { sendAlert } from "../support/send-alert.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
@@ -51,10 +51,10 @@ export const BEHIND_PROXY = {
 
 export const LISTED = ACCESS.map((person) => ({ ...person, oidc: person.name }));
 
-export type SignInWorld = Awaited<ReturnType<typeof startSignInWorld>>;
+export type SignInFixture = Awaited<ReturnType<typeof startSignInFixture>>;
 
 /** The whole program with a simulated cluster and the stand-in for Slack. `more` replaces keys of its configuration. */
-export async function startSignInWorld(
+export async function startSignInFixture(
   more: object = {},
   userGroups: readonly StandInUserGroup[] = [],
   moreEnv: Readonly<Record<string, string>> = {},
@@ -120,12 +120,12 @@ async function writeConfig(directory: string, parts: object): Promise<string> {
 type Headers = Readonly<Record<string, string>>;
 
 /** Sends a form as a browser does from one of our pages. */
-export async function post({ app }: SignInWorld, path: string, fields: Record<string, string>, headers: Headers) {
+export async function post({ app }: SignInFixture, path: string, fields: Record<string, string>, headers: Headers) {
   const init = { method: "POST", body: new URLSearchParams(fields), redirect: "manual" } as const;
   return await fetch(app.address + path, { ...init, headers: { Origin: app.address, ...headers } });
 }
 
-export async function pageAt({ app }: SignInWorld, path: string, headers: Headers = {}): Promise<string> {
+export async function pageAt({ app }: SignInFixture, path: string, headers: Headers = {}): Promise<string> {
   return await (await fetch(app.address + path, { headers })).text();
 }
 
@@ -134,15 +134,15 @@ export function fieldOf(page: string, name: string): string {
 }
 
 /** Starts `hand-over` from its page, and returns the form that approves its gate. */
-export async function startToGate(world: SignInWorld, headers = world.as("alice")) {
-  const digest = fieldOf(await pageAt(world, "/runbooks/hand-over", headers), "digest");
-  const started = await post(world, "/runbooks/hand-over", { digest, "input.cluster": "prod", how: "run" }, headers);
+export async function startToGate(fixture: SignInFixture, headers = fixture.as("alice")) {
+  const digest = fieldOf(await pageAt(fixture, "/runbooks/hand-over", headers), "digest");
+  const started = await post(fixture, "/runbooks/hand-over", { digest, "input.cluster": "prod", how: "run" }, headers);
   const [path = ""] = (started.headers.get("Location") ?? "").split("?");
   const runId = path.slice("/runs/".length);
-  return { runId, path, approval: await approvalOf(world, runId) };
+  return { runId, path, approval: await approvalOf(fixture, runId) };
 }
 
-async function approvalOf({ app }: SignInWorld, runId: string) {
+async function approvalOf({ app }: SignInFixture, runId: string) {
   const gate = gateOf(await seeRun(app, runId, "waits at a gate", (loaded) => gateOf(loaded) !== undefined));
   return { type: "approve", gateId: gate?.id ?? "", planHash: gate?.planHash ?? "" };
 }
@@ -151,7 +151,7 @@ export function gateOf(loaded: LoadedRun | undefined) {
   return loaded?.run.status === "open" && loaded.run.phase.name === "gate" ? loaded.run.phase.gate : undefined;
 }
 
-export async function abortOpenRuns({ app }: SignInWorld): Promise<void> {
+export async function abortOpenRuns({ app }: SignInFixture): Promise<void> {
   const by = { id: "alice", name: "alice", role: "responder", groups: [] } as const;
   for (const { run } of await app.core.runs.list({ open: true, limit: 100 })) {
     await app.core.runs.request({ type: "abort", runId: run.id, by, reason: "the test is over" });
@@ -159,7 +159,7 @@ export async function abortOpenRuns({ app }: SignInWorld): Promise<void> {
   }
 }
 
-export async function assistantTokenOf(world: SignInWorld, person: string): Promise<string> {
-  const page = await (await post(world, "/sign-in/assistant", {}, world.as(person))).text();
+export async function assistantTokenOf(fixture: SignInFixture, person: string): Promise<string> {
+  const page = await (await post(fixture, "/sign-in/assistant", {}, fixture.as(person))).text();
   return /Bearer ([\w.-]+)/u.exec(page)?.[1] ?? "";
 }

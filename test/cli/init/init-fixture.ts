@@ -12,7 +12,7 @@ import { captureIo } from "../captured-io.ts";
 export const TWO = ["--approver", "alice,bob"];
 
 /** A simulated cluster, a shell that is logged in at its last node, and an empty directory. */
-export async function startInitWorld(simulation: Partial<SimulationOptions> = {}) {
+export async function startInitFixture(simulation: Partial<SimulationOptions> = {}) {
   const directory = await temporaryDirectory();
   const cluster = await startSimulatedCluster({ clock: systemClock, clusterName: "prod", ...simulation });
   const out = join(directory.path, "out");

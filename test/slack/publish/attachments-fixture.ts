@@ -17,7 +17,7 @@ const BOT_TOKEN = "xoxb-000000000000-made-up-canary";
 const CHANNEL = "C0INCIDENTS";
 
 /** A Slack and the attachments of a bot. Time passes only when a test says so. */
-export type AttachmentsWorld = AsyncDisposable & {
+export type AttachmentsFixture = AsyncDisposable & {
   readonly slack: SlackStandIn;
   readonly outgoing: Outgoing;
   readonly attachments: Attachments;
@@ -35,13 +35,13 @@ export type AttachmentsWorld = AsyncDisposable & {
 };
 
 /** What a test changes: what the bot was granted, and its own ways. */
-export type WorldChange = Partial<AttachmentsOptions> & { readonly scopes?: readonly string[] };
+export type FixtureOverrides = Partial<AttachmentsOptions> & { readonly scopes?: readonly string[] };
 
 /** The smallest PNG that has its signature; the drawing itself is tested elsewhere. */
 export const PNG = Uint8Array.of(0x89, 0x50, 0x4e, 0x47, 0x0d, 0x0a, 0x1a, 0x0a);
 
 /** Starts a stand-in with a thread in it. */
-export async function openAttachments({ scopes, ...change }: WorldChange = {}): Promise<AttachmentsWorld> {
+export async function openAttachments({ scopes, ...change }: FixtureOverrides = {}): Promise<AttachmentsFixture> {
   let now = Date.UTC(2026, 10, 22, 3);
   const clock = { now: () => now };
   const slack = await startSlackStandIn({

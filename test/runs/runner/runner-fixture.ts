@@ -22,14 +22,14 @@ import type { VaultCluster } from "../../../src/vault/cluster.ts";
 import { createManualTime, settled, type ManualTime } from "./manual-time.ts";
 
 /*
- * A world for the runner: the real language, engine and service; a check and an action of its own, whose answers a test gives; time that
- * stands still. Holders are `host:pid:x`; which of them live is in `world.alive`.
+ * A fixture for the runner: the real language, engine and service; a check and an action of its own, whose results a
+ * test supplies; time that stands still. Holders are `host:pid:x`; which of them live is in `fixture.alive`.
  */
 export const alice: Actor = { id: "alice", name: "alice", role: "responder", groups: [] };
 export const bob: Actor = { id: "bob", name: "bob", role: "approver", groups: [] };
 export const carol: Actor = { id: "carol", name: "carol", role: "approver", groups: [] };
 
-/** What the world outside answers; every function may be replaced while a test goes on. */
+/** The external system's responses; every function may be replaced during a test. */
 export type Outside = {
   read: (signal: AbortSignal) => Promise<{ readonly known: boolean }>;
   preconditions: () => Promise<readonly Precondition[]>;
@@ -45,7 +45,7 @@ export const voters = (count: number): Precondition => ({
   text: `${count} voters`,
 });
 
-/** A world in which all goes well: the peer is known until it was removed. */
+/** A system in which everything succeeds: the peer is known until it was removed. */
 export function goodOutside(): Outside {
   let removed = false;
   return {
@@ -132,11 +132,11 @@ export const cluster = {
   },
 } as unknown as VaultCluster;
 
-/** One program instance in the world. */
+/** One sealwatch instance in the fixture. */
 export type Instance = { readonly service: RunningService; readonly holder: string };
 
 /** What a test works with. */
-export type World = {
+export type RunnerFixture = {
   readonly time: ManualTime;
   readonly store: Store;
   readonly outside: Outside;
@@ -153,8 +153,8 @@ export type World = {
   readonly begun: (pid?: number, runs?: RunStore) => Promise<Instance>;
 };
 
-/** Creates a world with one runbook. */
-export function createWorld(runbook: Runbook = runbookOf(REMOVE, ABSENT)): World {
+/** Creates a fixture with one runbook. */
+export function createRunnerFixture(runbook: Runbook = runbookOf(REMOVE, ABSENT)): RunnerFixture {
   const time = createManualTime();
   const alive = new Set([1, 2]);
   const store = createMemoryStore({ machine: { host: "host", processExists: (pid) => alive.has(pid) } });
@@ -240,6 +240,6 @@ export async function openRun({ service }: Instance, runId: string): Promise<Ope
 }
 
 /** Types of the stored events, in order. */
-export async function eventTypes({ store }: World, runId: string): Promise<readonly RunEvent["type"][]> {
+export async function eventTypes({ store }: RunnerFixture, runId: string): Promise<readonly RunEvent["type"][]> {
   return (await store.runs.read(runId)).map(({ event }) => event.type);
 }

@@ -4,20 +4,20 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { createCleanup } from "../../../src/app/app.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import { startPlays, WEBHOOK_TOKEN } from "../../acceptance/slack-plays-world.ts";
+import { startPlays, WEBHOOK_TOKEN } from "../../acceptance/slack-scenarios-fixture.ts";
 import { startAlertmanager } from "../../support/alertmanager.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
-import { textOf } from "../world.ts";
+import { textOf } from "../fixture.ts";
 
 const NOT_YET_KNOWN = "http://127.0.0.1:0";
 
 type Labels = Readonly<Record<string, string>>;
 
-export type SilenceWorld = Awaited<ReturnType<typeof startSilenceWorld>>;
+export type SilenceFixture = Awaited<ReturnType<typeof startSilenceFixture>>;
 
 /** The whole program, the stand-in for Slack, and a real Alertmanager that repeats every second. */
-export async function startSilenceWorld() {
+export async function startSilenceFixture() {
   const cleanup = createCleanup();
   const directory = await temporaryDirectory();
   cleanup.add(async () => await directory[Symbol.asyncDispose]());

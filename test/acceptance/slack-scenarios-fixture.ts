@@ -23,13 +23,13 @@ const SIGNING_SECRET = "canary-signing-secret-0001";
 export const WEBHOOK_TOKEN = "canary-webhook-token-0001";
 
 /** The whole program with a simulated cluster and the stand-in for Slack, over one of the two transports. */
-export type PlaysWorld = AsyncDisposable & {
+export type ScenarioFixture = AsyncDisposable & {
   readonly app: WholeApp;
   readonly cluster: SimulatedCluster;
   readonly slack: SlackStandIn;
   /** The directory of the cluster's backups. */
   readonly backups: string;
-  /** Every secret of this world: none may appear anywhere. */
+  /** Every secret of this fixture: none may appear anywhere. */
   readonly secrets: readonly string[];
   /** The program's environment. Its token for the cluster is `VAULT`. */
   readonly env: Record<string, string>;
@@ -46,7 +46,7 @@ export async function startPlays(
   sealType: "shamir" | "awskms" = "shamir",
   members = CONFIGURED,
   alertmanagerApi?: object,
-): Promise<PlaysWorld> {
+): Promise<ScenarioFixture> {
   const cleanup = createCleanup();
   try {
     const directory = await temporaryDirectory();

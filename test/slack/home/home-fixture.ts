@@ -22,13 +22,13 @@ export function actorOf(name: string, role: Role | undefined, change: Partial<Ac
 }
 
 /** A keeper of Homes over stores in memory, with a clock that a test moves. */
-export function homeWorld(change: Partial<HomeParts> = {}) {
+export function homeFixture(change: Partial<HomeParts> = {}) {
   const runs = memoryRuns();
   const messages = memoryMessages();
   const published: { readonly to: string; readonly at: number; readonly blocks: readonly Block[] }[] = [];
   const logs: string[] = [];
   const log = (message: string, facts?: object): void => void logs.push(`${message} ${JSON.stringify(facts ?? {})}`);
-  const world = {
+  const fixture = {
     now: T0 + 60_000,
     actor: actorOf("bob", "approver"),
     facts: WELL as ClusterStatusView | undefined,
@@ -41,7 +41,7 @@ export function homeWorld(change: Partial<HomeParts> = {}) {
     catalog: new Map([[runbook.id, { runbook }]]),
   };
   const summaries: HomeParts["runs"]["summaries"] = async ({ limit }) => {
-    world.reads += 1;
+    fixture.reads += 1;
     const listed = await runs.list({ open: true, limit });
     return listed.map(({ run, version }) => ({ id: run.id, version, summary: summarize(run) }));
   };
@@ -62,34 +62,34 @@ export function homeWorld(change: Partial<HomeParts> = {}) {
       viewErrors: unexpectedCall,
       deleteAsUser: undefined,
       permalink: async (channel, ts) => {
-        world.links += 1;
+        fixture.links += 1;
         return await Promise.resolve(`https://example.slack.com/archives/${channel}/p${ts.replace(".", "")}`);
       },
       publishHome: async (to, { blocks }) => {
-        const failure = world.failures.shift();
+        const failure = fixture.failures.shift();
         if (failure !== undefined) throw failure;
         const refusal = checkView({ type: "home", blocks }, "home");
         if (refusal !== undefined) throw new Error(`Slack would refuse this home: ${JSON.stringify(refusal)}`);
-        await Promise.resolve(published.push({ to, at: world.now, blocks: blocks as Block[] }));
+        await Promise.resolve(published.push({ to, at: fixture.now, blocks: blocks as Block[] }));
       },
     },
     insight: {
-      cluster: async () => await Promise.resolve(world.facts),
-      backups: async () => await Promise.resolve(world.backups),
+      cluster: async () => await Promise.resolve(fixture.facts),
+      backups: async () => await Promise.resolve(fixture.backups),
       leases: unexpectedCall,
-      drills: async () => await Promise.resolve(world.drills),
+      drills: async () => await Promise.resolve(fixture.drills),
     },
     clusters: [{ name: "prod" }] as unknown as HomeParts["clusters"],
-    catalog: () => world.catalog,
-    identify: async () => await Promise.resolve(world.actor),
+    catalog: () => fixture.catalog,
+    identify: async () => await Promise.resolve(fixture.actor),
     externalUrl: "https://sealwatch.example",
-    clock: { now: () => world.now },
+    clock: { now: () => fixture.now },
     logger: { debug: log, info: log, warn: log, error: log },
     ...change,
   });
-  const item = (changedAt = world.now): OutboxItem => ({ subject: "home:U0BOB", revision: 1, changedAt });
+  const item = (changedAt = fixture.now): OutboxItem => ({ subject: "home:U0BOB", revision: 1, changedAt });
   const happen = (runId: string, ...events: readonly RunEvent[]): void => runs.append(runId, ...events);
-  return { world, keeper, runs, messages, published, logs, item, happen };
+  return { fixture, keeper, runs, messages, published, logs, item, happen };
 }
 
 /** All text of a Home. */

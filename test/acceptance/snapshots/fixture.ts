@@ -32,10 +32,10 @@ const { signal } = new AbortController();
 /** An entry of `backups` as people write it. */
 export type DestinationConfig = Readonly<Record<string, unknown>> & { readonly name: string };
 
-export type World = Awaited<ReturnType<typeof startWorld>>;
+export type SnapshotFixture = Awaited<ReturnType<typeof startFixture>>;
 
 /** A real cluster called `prod`, each node behind a gate, and a token with exactly the policy for snapshots. */
-export async function startWorld(options: TestClusterOptions) {
+export async function startFixture(options: TestClusterOptions) {
   await using stack = new AsyncDisposableStack();
   const { path } = stack.use(await temporaryDirectory());
   const cluster = stack.use(await openBaoForTest({ tls: false, multiplier: 5, ...options }));
@@ -156,7 +156,7 @@ export function relay(
 }
 
 /** Holds the next snapshots after so many bytes. Resolves when one has got there, with the way to let it go on. */
-export async function holdAfter({ gate }: World, bytes: number): Promise<() => void> {
+export async function holdAfter({ gate }: SnapshotFixture, bytes: number): Promise<() => void> {
   const [reached, released] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   gate.beforePiece = async (passed) => {
     if (passed < bytes) return;
@@ -224,10 +224,10 @@ export async function untilAttempt(served: ServedProcess, success: 0 | 1, destin
 }
 
 /** Starts a subcommand as a process of its own. */
-export function startCommand(world: World, args: readonly string[]) {
+export function startCommand(fixture: SnapshotFixture, args: readonly string[]) {
   const child = spawn(process.execPath, [join(packageRoot, "src", "main.ts"), ...args], {
-    cwd: world.path,
-    env: { PATH: process.env["PATH"], ...world.env },
+    cwd: fixture.path,
+    env: { PATH: process.env["PATH"], ...fixture.env },
     stdio: ["ignore", "pipe", "pipe"],
   });
   const end = async () => {

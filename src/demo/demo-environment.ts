@@ -34,7 +34,7 @@ import { startSlackStandIn, type SlackStandIn } from "./slack/stand-in.ts";
 export const PEOPLE = { alice: "U0ALICE", bob: "U0BOB", carol: "U0CAROL", dave: "U0DAVE" } as const;
 
 /** Everything that the demo runs. It all listens on loopback. */
-export type DemoWorld = AsyncDisposable & {
+export type DemoEnvironment = AsyncDisposable & {
   readonly app: WholeApp;
   readonly cluster: DemoCluster;
   readonly slack: SlackStandIn;
@@ -51,7 +51,7 @@ type DemoSetup = {
 };
 
 /** Starts two clusters, sealwatch itself, stand-ins for Slack, Prometheus and Alertmanager, and the page for them all. */
-export async function startDemoWorld(options: DemoSetup): Promise<DemoWorld> {
+export async function startDemoEnvironment(options: DemoSetup): Promise<DemoEnvironment> {
   const cleanup = createCleanup();
   try {
     const directory = createDemoDirectory();

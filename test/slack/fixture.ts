@@ -24,7 +24,7 @@ export const USER_TOKEN = "xoxp-000000000000-made-up-canary";
 export const CHANNEL = "C0INCIDENTS";
 
 /** A Slack, a bot and everything between them, in memory. Time passes only when the bot waits, or a test lets it pass. */
-export type World = AsyncDisposable & {
+export type BotFixture = AsyncDisposable & {
   readonly slack: SlackStandIn;
   readonly runs: ReturnType<typeof memoryRuns>;
   readonly messages: ReturnType<typeof memoryMessages>;
@@ -53,11 +53,11 @@ export const littleInsight: Insight = {
   drills: async () => [],
 };
 
-/** Opens a world; with `sameTime` Slack's clock is the world's, else it is the real one. */
-export async function openWorld(
+/** With `sameTime`, Slack uses the fixture's clock; otherwise the real one. */
+export async function openBotFixture(
   change: Partial<SlackBotOptions> = {},
   { sameTime = false, ...more }: { readonly sameTime?: boolean; readonly slack?: Partial<SlackStandInOptions> } = {},
-): Promise<World> {
+): Promise<BotFixture> {
   const time = virtualTime(T0);
   const { clock, timers, delay, waits } = time;
   const slack = await startSlackStandIn({
@@ -127,7 +127,7 @@ export async function openWorld(
     await until(() => bot.state() === "connected");
     return bot;
   };
-  const world: World = {
+  const fixture: BotFixture = {
     ...stores,
     slack,
     options,
@@ -136,15 +136,15 @@ export async function openWorld(
     time,
     bot: await start(options),
     restart: async (again = {}) => {
-      await world.bot.stop();
-      world.bot = await start({ ...options, ...again });
+      await fixture.bot.stop();
+      fixture.bot = await start({ ...options, ...again });
     },
     [Symbol.asyncDispose]: async () => {
-      await world.bot.stop();
+      await fixture.bot.stop();
       await slack[Symbol.asyncDispose]();
     },
   };
-  return world;
+  return fixture;
 }
 
 function recorder(logs: string[]): Logger {

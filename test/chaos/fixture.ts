@@ -8,7 +8,7 @@ import { startSlackStandIn, type SlackStandIn } from "../../src/demo/slack/stand
 import { Secret } from "../../src/lib/secret.ts";
 import { openPostgresStore } from "../../src/runs/store/postgres/open.ts";
 import type { Store } from "../../src/runs/store/store.ts";
-import { PEOPLE, settingsOf } from "../acceptance/night-world.ts";
+import { PEOPLE, settingsOf } from "../acceptance/night-fixture.ts";
 import { startAlertmanager, type RunningAlertmanager } from "../support/alertmanager.ts";
 import { openBaoForTest } from "../support/openbao.ts";
 import { portsOfWorker } from "../support/ports.ts";
@@ -16,13 +16,13 @@ import { ROLE, startPostgresql, type RunningPostgresql } from "../support/postgr
 import { startPrometheus, type RunningPrometheus } from "../support/prometheus.ts";
 import { impatient, writeRules } from "../support/rules.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
-import { newSecretId, rootTools, type RootTools } from "../vault/minting/operator-world.ts";
+import { newSecretId, rootTools, type RootTools } from "../vault/minting/operator-fixture.ts";
 import { CHANNEL, writeRunbooks } from "./configuration.ts";
 import { startRelay } from "./relay.ts";
 import { createReplica, type Replica } from "./replica.ts";
 
 /** Two replicas with all that surrounds them in production. Only Slack is not real. */
-export type World = AsyncDisposable & {
+export type ChaosFixture = AsyncDisposable & {
   readonly replicas: readonly [Replica, Replica];
   readonly cluster: OpenBaoCluster;
   readonly asRoot: RootTools["asRoot"];
@@ -43,7 +43,7 @@ const SECRETS = {
   POSTGRES: ROLE.password,
 };
 
-export async function startWorld(product: ServerProduct): Promise<World> {
+export async function startChaosFixture(product: ServerProduct): Promise<ChaosFixture> {
   await using stack = new AsyncDisposableStack();
   const { path: directory } = stack.use(await temporaryDirectory());
   const cluster = stack.use(

@@ -10,8 +10,9 @@ import type { Store } from "../../../src/runs/store/store.ts";
 import type { VaultCluster } from "../../../src/vault/cluster.ts";
 
 /*
- * The world of the chaos suite: the real engine, language, driver and store; one check and one action that may not be repeated, whose Vault
- * is a server that counts (counting-vault.ts). Every run has a cluster of its own, so that no lock holds another up.
+ * The fixture of the chaos suite: the real engine, language, driver and store; one check and one action that may not be
+ * repeated, whose Vault is a server that counts (counting-vault.ts). Every run has a cluster of its own, so that no
+ * lock holds another up.
  */
 export const REMOVE = "chaos.remove";
 
@@ -37,7 +38,7 @@ export const runbook = Runbook.parse({
   ],
 });
 
-/** How long one call may take in this world: short, so that 1 000 deaths fit into minutes. */
+/** How long one call may take in this fixture: short, so that 1 000 deaths fit into minutes. */
 export const PERFORM_MS = 3000;
 
 /** What one process is made of. */

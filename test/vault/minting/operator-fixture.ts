@@ -18,11 +18,11 @@ import { recordingLogger } from "../../app/recording-logger.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { openBaoForTest } from "../../support/openbao.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
-import { startRecordingProxy, type ProxyWorld } from "./recording-proxy.ts";
+import { startRecordingProxy, type ProxyState } from "./recording-proxy.ts";
 
 /** A real cluster that was set up with what `sealwatch policy` prints, and sealwatch's side of it, behind proxies that keep every token. */
-export type OperatorWorld = AsyncDisposable &
-  ProxyWorld & {
+export type OperatorFixture = AsyncDisposable &
+  ProxyState & {
     readonly bao: OpenBaoCluster;
     readonly cluster: VaultCluster;
     readonly settings: Settings;
@@ -62,17 +62,17 @@ const LOGIN_ROLE = {
 const CLIENTS = { openbao: "bao", vault: "vault" } as const;
 
 /** Starts three nodes and gives sealwatch what the printed commands give it. */
-export async function startOperatorWorld(
+export async function startOperatorFixture(
   product: ServerProduct = "openbao",
   { reads = false } = {},
-): Promise<OperatorWorld> {
+): Promise<OperatorFixture> {
   const cleanup = createCleanup();
   try {
     const directory = await temporaryDirectory();
     cleanup.add(async () => await directory[Symbol.asyncDispose]());
     const bao = await openBaoForTest({ product, nodes: 3, clusterName: "prod", tls: false });
     cleanup.add(async () => await bao[Symbol.asyncDispose]());
-    const proxied: ProxyWorld = { exchanges: [], lie: () => undefined };
+    const proxied: ProxyState = { exchanges: [], lie: () => undefined };
     const nodes = await Promise.all(
       bao.nodes.map(async ({ name, address }) => {
         const proxy = await startRecordingProxy(name, address, proxied);
@@ -95,7 +95,7 @@ export async function startOperatorWorld(
     };
     await repair();
     const { logger, entries: log } = recordingLogger();
-    const inNamespace: OperatorWorld["inNamespace"] = async (name) => {
+    const inNamespace: OperatorFixture["inNamespace"] = async (name) => {
       await tools.asRoot("POST", `${name}/sys/auth/approle`, { type: "approle" });
       const env = { VAULT_NAMESPACE: name };
       await tools.paste(
@@ -159,7 +159,7 @@ function openCluster({ config }: Settings, logger: ReturnType<typeof recordingLo
   });
 }
 
-export type RootTools = Pick<OperatorWorld, "asRoot" | "withToken" | "paste" | "loginRole">;
+export type RootTools = Pick<OperatorFixture, "asRoot" | "withToken" | "paste" | "loginRole">;
 
 export function rootTools(bao: OpenBaoCluster, directory: string): RootTools {
   const asRoot: RootTools["asRoot"] = async (method, path, body) =>

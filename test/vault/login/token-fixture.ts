@@ -3,8 +3,8 @@ import { FailureError, type FailureReason } from "../../../src/lib/failure.ts";
 import { Secret } from "../../../src/lib/secret.ts";
 import type { IssuedToken, TokenApi } from "../../../src/vault/login/token-api.ts";
 
-/** TokenWorld is a server that gives tokens, with everything that can go wrong with them. */
-export type TokenWorld = {
+/** A server that issues tokens, with everything that can go wrong with them. */
+export type TokenFixture = {
   readonly api: TokenApi;
   /** Every call so far, with its time. */
   readonly calls: { readonly name: keyof TokenApi; readonly at: Timestamp; readonly token?: string }[];
@@ -23,25 +23,25 @@ export type TokenWorld = {
 };
 
 /** Creates a server whose tokens live for an hour. */
-export function createTokenWorld(clock: Clock): TokenWorld {
+export function createTokenFixture(clock: Clock): TokenFixture {
   const tokens = new Map<string, { readonly issuedAt: Timestamp; expiresAt: Timestamp }>();
   let serial = 0;
   const lives = (token: string): boolean => clock.now() < (tokens.get(token)?.expiresAt ?? 0);
   const called = async (name: keyof TokenApi, token?: Secret): Promise<string> => {
     const text = token?.reveal();
-    world.calls.push({ name, at: clock.now(), ...(text === undefined ? {} : { token: text }) });
-    const failing = world.failing ?? (name === "renew" ? world.renewalsFailing : undefined);
+    fixture.calls.push({ name, at: clock.now(), ...(text === undefined ? {} : { token: text }) });
+    const failing = fixture.failing ?? (name === "renew" ? fixture.renewalsFailing : undefined);
     if (failing !== undefined) throw failure(failing);
     if (text !== undefined && name !== "isValid" && !lives(text)) throw failure("denied");
     return await Promise.resolve(text ?? "");
   };
   const give = (token: string): IssuedToken => {
     const held = tokens.get(token) ?? { issuedAt: clock.now(), expiresAt: 0 };
-    const ttlMs = Math.min(world.ttlMs, held.issuedAt + world.maxTtlMs - clock.now());
+    const ttlMs = Math.min(fixture.ttlMs, held.issuedAt + fixture.maxTtlMs - clock.now());
     tokens.set(token, { ...held, expiresAt: clock.now() + ttlMs });
-    return { token: new Secret(token), ttlMs, renewable: world.renewable };
+    return { token: new Secret(token), ttlMs, renewable: fixture.renewable };
   };
-  const world: TokenWorld = {
+  const fixture: TokenFixture = {
     calls: [],
     failing: undefined,
     renewalsFailing: undefined,
@@ -50,7 +50,7 @@ export function createTokenWorld(clock: Clock): TokenWorld {
     renewable: true,
     living: () => [...tokens.keys()].filter(lives),
     revokeAll: () => tokens.clear(),
-    calledTimes: (name) => world.calls.filter((call) => call.name === name).length,
+    calledTimes: (name) => fixture.calls.filter((call) => call.name === name).length,
     api: {
       login: async () => {
         await called("login");
@@ -64,7 +64,7 @@ export function createTokenWorld(clock: Clock): TokenWorld {
       },
     },
   };
-  return world;
+  return fixture;
 }
 
 function failure(reason: FailureReason): FailureError {

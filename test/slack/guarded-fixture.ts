@@ -11,7 +11,7 @@ import { KEYS } from "../../src/slack/ids.ts";
 import { createSlackDirectory } from "../../src/slack/user-groups.ts";
 import { createGuardedService, RUN, startGuardedRun, type Danger } from "./guarded-run.ts";
 import { recordingObserver, serve, type Heard, type Served } from "./transport/serve.ts";
-import { BOT_TOKEN, byKey, openWorld, type World } from "./world.ts";
+import { BOT_TOKEN, byKey, openBotFixture, type BotFixture } from "./fixture.ts";
 
 /*
  * A bot as in production: the real engine and run service, the real directory of people over Slack's user groups, and a
@@ -25,7 +25,7 @@ export type Mode = "socket" | "http";
 
 /** What a test works with. */
 export type Guarded = AsyncDisposable & {
-  readonly world: World;
+  readonly fixture: BotFixture;
   readonly service: RunningService;
   readonly store: Store;
   readonly observer: Heard;
@@ -63,15 +63,16 @@ export async function openGuarded(mode: Mode, danger: Danger = "disruptive"): Pr
     identify: async (slackId: string) => await (people ?? missing()).bySlack(slackId),
     approvers: async () => await Promise.resolve({ people: [], userGroups: [] }),
   } satisfies Partial<SlackBotOptions>;
-  const world = await openWorld(change, { sameTime: true });
-  const setApprovers = (...users: readonly string[]): void => world.slack.setUserGroup({ ...GROUP, users: [...users] });
+  const fixture = await openBotFixture(change, { sameTime: true });
+  const setApprovers = (...users: readonly string[]): void =>
+    fixture.slack.setUserGroup({ ...GROUP, users: [...users] });
   setApprovers("U0BOB");
-  people = openPeople(world.options.config.apiUrl, () => now);
-  const servers = mode === "http" ? [await overHttp(world)] : [];
+  people = openPeople(fixture.options.config.apiUrl, () => now);
+  const servers = mode === "http" ? [await overHttp(fixture)] : [];
   const gateId = await startGuardedRun(service);
-  await world.bot.idle();
+  await fixture.bot.idle();
   return {
-    world,
+    fixture,
     service,
     store,
     observer,
@@ -81,10 +82,10 @@ export async function openGuarded(mode: Mode, danger: Danger = "disruptive"): Pr
     pass: (milliseconds) => void (now += milliseconds),
     setApprovers,
     events: async () => (await store.runs.read(RUN)).map(({ event }) => event.type),
-    replica: async () => await openReplica(world),
+    replica: async () => await openReplica(fixture),
     [Symbol.asyncDispose]: async () => {
       for (const server of servers) await server[Symbol.asyncDispose]();
-      await world[Symbol.asyncDispose]();
+      await fixture[Symbol.asyncDispose]();
     },
   };
 }
@@ -111,21 +112,21 @@ function openPeople(apiUrl: string, now: () => number): People {
 /** The stand-in's own signing secret. */
 const HTTP = { mode: "http", signingSecret: new Secret("stand-in signing secret") } as const;
 
-async function overHttp(world: World): Promise<Served> {
-  await world.restart({ config: { ...world.options.config, ...HTTP } });
-  const served = await serve(world.bot.handle ?? missing());
-  world.slack.http(served.url);
+async function overHttp(fixture: BotFixture): Promise<Served> {
+  await fixture.restart({ config: { ...fixture.options.config, ...HTTP } });
+  const served = await serve(fixture.bot.handle ?? missing());
+  fixture.slack.http(served.url);
   return served;
 }
 
-async function openReplica(world: World): Promise<Served & { readonly observer: Heard }> {
+async function openReplica(fixture: BotFixture): Promise<Served & { readonly observer: Heard }> {
   const { startSlackBot } = await import("../../src/slack/start-bot.ts");
   const observer = recordingObserver();
   const bot = await startSlackBot({
-    ...world.options,
+    ...fixture.options,
     observer,
     ackBudgetMs: 200,
-    config: { ...world.options.config, ...HTTP },
+    config: { ...fixture.options.config, ...HTTP },
   });
   const served = await serve(bot.handle ?? missing());
   return {

@@ -37,7 +37,7 @@ export type Surroundings = AsyncDisposable & {
 };
 
 /** A night: sealwatch in this process, with real Prometheus, Alertmanager and OpenBao around it. */
-export type NightWorld = AsyncDisposable & {
+export type NightFixture = AsyncDisposable & {
   readonly app: WholeApp;
   readonly cluster: OpenBaoCluster;
   readonly slack: SlackStandIn;
@@ -93,7 +93,7 @@ export async function reconfigure(around: Surroundings, changes: Readonly<Record
 }
 
 /** Starts a whole night. */
-export async function startNight(options: TestClusterOptions): Promise<NightWorld> {
+export async function startNight(options: TestClusterOptions): Promise<NightFixture> {
   const cleanup = createCleanup();
   try {
     const around = await startSurroundings(options);

@@ -19,7 +19,7 @@ export const ALL_SEALED: Sketch = {
 };
 
 /** Replicas of the watch with one store and one clock, which evaluate sketches of a cluster. */
-export function watchWorld(options: Partial<WatchOptions> = {}) {
+export function watchFixture(options: Partial<WatchOptions> = {}) {
   const store = createMemoryStore();
   let now = NOW;
   const clock = { now: () => now };

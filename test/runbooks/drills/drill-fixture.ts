@@ -8,7 +8,7 @@ import { policyText } from "../../../src/cli/subcommands/policy.ts";
 import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
 import { startSlackStandIn, type SlackStandIn } from "../../../src/demo/slack/stand-in.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
-import { settingsOf } from "../../acceptance/night-world.ts";
+import { settingsOf } from "../../acceptance/night-fixture.ts";
 import { call } from "../../cli/captured-io.ts";
 import { copyRunbooks } from "../../support/copy-runbooks.ts";
 import { openBaoForTest, type TestClusterOptions } from "../../support/openbao.ts";
@@ -35,7 +35,7 @@ export type DrillOptions = {
 type Settings = Awaited<ReturnType<typeof settingsOf>>;
 
 /** sealwatch in this process, a real cluster, and the stand-in for Slack. */
-export type DrillWorld = AsyncDisposable & {
+export type DrillFixture = AsyncDisposable & {
   readonly app: WholeApp;
   readonly cluster: OpenBaoCluster;
   readonly slack: SlackStandIn;
@@ -52,7 +52,7 @@ export type DrillWorld = AsyncDisposable & {
   readonly webhook: Webhook;
   /** Calls the program in a terminal of its own, with the same configuration; gives what it printed. */
   readonly terminal: (...args: readonly string[]) => Promise<string>;
-  /** Every secret of this world: none may appear anywhere. */
+  /** Every secret of this fixture: none may appear anywhere. */
   readonly secrets: () => readonly string[];
   /** Says as Alertmanager that an alert with these labels fires or is resolved; cluster and severity are added. */
   readonly alert: (status: "firing" | "resolved", labels: Readonly<Record<string, string>>) => Promise<void>;
@@ -67,7 +67,10 @@ const ENV = {
 const ANY_PORT = "127.0.0.1:0";
 
 /** Starts a drill: the program may do exactly what `sealwatch policy` prints, and nothing more. */
-export async function startDrill(clusterOptions: TestClusterOptions, options: DrillOptions = {}): Promise<DrillWorld> {
+export async function startDrill(
+  clusterOptions: TestClusterOptions,
+  options: DrillOptions = {},
+): Promise<DrillFixture> {
   const cleanup = createCleanup();
   try {
     const { path: directory, ...home } = await temporaryDirectory();
@@ -119,7 +122,7 @@ export async function startDrill(clusterOptions: TestClusterOptions, options: Dr
 async function startProgram(
   file: string,
   env: Readonly<Record<string, string>>,
-): Promise<Pick<DrillWorld, "app" | "log" | "stopApp">> {
+): Promise<Pick<DrillFixture, "app" | "log" | "stopApp">> {
   const lines: string[] = [];
   const logger = createLogger("debug", { write: (line: string) => void lines.push(line) });
   const start = async () => await startWholeApp({ settings: await settingsOf(file, env), env, logger });

@@ -1,11 +1,11 @@
 import { FailureError, type FailureReason } from "../../../src/lib/failure.ts";
-import type { DiscoveryWorld } from "../../../src/vault/discovery/node-discovery.ts";
+import type { DiscoveryEnvironment } from "../../../src/vault/discovery/node-discovery.ts";
 import { recordingLogger } from "../../app/recording-logger.ts";
 import { createManualTime, type ManualTime } from "../../runs/runner/manual-time.ts";
 
-/** A world for a discovery in which time moves when a test says so, and chance is never kind: pauses have their full length. */
-export type ManualWorld = {
-  readonly world: DiscoveryWorld;
+/** A discovery fixture with a manual clock and no jitter: pauses have their full length. */
+export type ManualFixture = {
+  readonly fixture: DiscoveryEnvironment;
   readonly time: ManualTime;
   /** What was logged: level and message. */
   readonly logged: () => readonly string[];
@@ -14,11 +14,11 @@ export type ManualWorld = {
 };
 
 /** Creates one; its clock stands at `T0`. */
-export function manualWorld(): ManualWorld {
+export function createManualFixture(): ManualFixture {
   const time = createManualTime();
   const { logger, entries } = recordingLogger();
   return {
-    world: { clock: time.clock, timers: time.timers, chance: () => 0, logger },
+    fixture: { clock: time.clock, timers: time.timers, chance: () => 0, logger },
     time,
     logged: () => entries.map(([level, message]) => `${level}: ${message}`),
     warnings: () => entries.filter(([level]) => level === "warn").map(([, , facts]) => facts?.["why"]),

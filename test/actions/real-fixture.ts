@@ -19,7 +19,7 @@ export type RealAction = {
 };
 
 /** A real cluster behind proxies that can lie, one for each node. */
-export type RealWorld = AsyncDisposable & {
+export type RealFixture = AsyncDisposable & {
   readonly server: OpenBaoCluster;
   readonly cluster: VaultCluster;
   readonly act: (name: string, input: Values, services?: ActionServices) => Promise<RealAction>;
@@ -27,8 +27,8 @@ export type RealWorld = AsyncDisposable & {
   readonly whileLying: (lie: Lie, run: () => Promise<void>) => Promise<void>;
 };
 
-/** Puts proxies before the nodes of a server; disposing of the world leaves the server. */
-export async function createRealWorld(server: OpenBaoCluster): Promise<RealWorld> {
+/** Puts proxies before the nodes of a server; disposing of the fixture leaves the server. */
+export async function createRealFixture(server: OpenBaoCluster): Promise<RealFixture> {
   const cleanup = createCleanup();
   const ca = server.caFile === "" ? "" : await readFile(server.caFile, "utf8");
   const proxies: LyingProxy[] = [];

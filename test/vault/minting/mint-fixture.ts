@@ -11,8 +11,8 @@ import { fakeNode } from "../fake-node.ts";
 /** What a fake node does; `frozen` never responds, `gone` refuses connections. */
 export type MintNodeState = "active" | "standby" | "sealed" | "frozen" | "gone";
 
-/** MintWorld is a Vault of fake transports that mints and revokes, with everything that can go wrong with it. Unknown requests are refused. */
-export type MintWorld = {
+/** A Vault of fake transports that mints and revokes, with everything that can go wrong with it. Unknown requests are refused. */
+export type MintFixture = {
   readonly time: ManualTime;
   readonly operator: Operator;
   readonly log: ReturnType<typeof recordingLogger>["entries"];
@@ -35,11 +35,11 @@ export type MintWorld = {
   readonly living: Set<string>;
 };
 
-/** Creates a world of three nodes, of which the first leads. */
-export function createMintWorld(config: object = {}): MintWorld {
+/** Creates a fixture of three nodes, of which the first leads. */
+export function createMintFixture(config: object = {}): MintFixture {
   const time = createManualTime();
   const { logger, entries: log } = recordingLogger();
-  const world: MintWorld = {
+  const fixture: MintFixture = {
     time,
     log,
     calls: [],
@@ -53,7 +53,7 @@ export function createMintWorld(config: object = {}): MintWorld {
     living: new Set(),
     operator: undefined as unknown as Operator,
   };
-  const transports = Object.keys(world.nodes).map((name) => fakeTransport(name, world));
+  const transports = Object.keys(fixture.nodes).map((name) => fakeTransport(name, fixture));
   const nodes = transports.map(({ nodeName, address }) => ({ ...fakeNode(nodeName), address }));
   const cluster = { name: "prod", nodes, node: (name: string) => nodes.find((node) => node.name === name) };
   const operator = createMintingOperator({
@@ -68,38 +68,38 @@ export function createMintWorld(config: object = {}): MintWorld {
     readSecret: async () => await Promise.resolve(new Secret("secret-id-canary")),
     logger,
   });
-  return Object.assign(world, { operator });
+  return Object.assign(fixture, { operator });
 }
 
-function fakeTransport(nodeName: string, world: MintWorld): VaultTransport {
+function fakeTransport(nodeName: string, fixture: MintFixture): VaultTransport {
   return {
     nodeName,
     address: `http://${nodeName}:8200`,
-    request: async (request) => await handleRequest(nodeName, request, world),
+    request: async (request) => await handleRequest(nodeName, request, fixture),
     stream: async () => await Promise.reject(new Error("nothing is streamed here")),
     probeListener: async () => await Promise.reject(new Error("nobody looks at a listener here")),
     close: async () => {},
   };
 }
 
-async function handleRequest(node: string, request: VaultRequest, world: MintWorld): Promise<VaultResponse> {
+async function handleRequest(node: string, request: VaultRequest, fixture: MintFixture): Promise<VaultResponse> {
   const { path } = request;
   if (request.signal?.aborted === true) throw failed(node, path, "aborted");
-  if (world.nodes[node] === "gone") throw failed(node, path, "unreachable");
-  if (world.nodes[node] === "frozen") return await never(node, request, world);
-  if (path === "sys/health") return health(world.nodes[node] ?? "gone");
-  world.calls.push(`${node} ${request.method} ${path}`);
-  const at = world.failures.findIndex((failure) => failure.path === path);
-  const [failure] = at === -1 ? [] : world.failures.splice(at, 1);
+  if (fixture.nodes[node] === "gone") throw failed(node, path, "unreachable");
+  if (fixture.nodes[node] === "frozen") return await never(node, request, fixture);
+  if (path === "sys/health") return health(fixture.nodes[node] ?? "gone");
+  fixture.calls.push(`${node} ${request.method} ${path}`);
+  const at = fixture.failures.findIndex((failure) => failure.path === path);
+  const [failure] = at === -1 ? [] : fixture.failures.splice(at, 1);
   if (failure !== undefined) {
     failure.after?.();
     throw failed(node, path, failure.reason);
   }
-  return ok(responseBody(node, request, world));
+  return ok(responseBody(node, request, fixture));
 }
 
 /** Hangs until the call times out or is aborted. */
-async function never(node: string, { path, timeoutMs = 5000, signal }: VaultRequest, { time }: MintWorld) {
+async function never(node: string, { path, timeoutMs = 5000, signal }: VaultRequest, { time }: MintFixture) {
   const { promise, reject } = Promise.withResolvers<never>();
   const cancel = time.timers.after(timeoutMs, () => reject(failed(node, path, "timeout")));
   signal?.addEventListener("abort", () => {
@@ -116,25 +116,25 @@ function health(state: MintNodeState): VaultResponse {
   return { statusCode: sealed ? 503 : standby ? 429 : 200, headers: {}, text: "", body };
 }
 
-function responseBody(node: string, { path, token, body }: VaultRequest, world: MintWorld): unknown {
+function responseBody(node: string, { path, token, body }: VaultRequest, fixture: MintFixture): unknown {
   const text = token instanceof Secret ? token.reveal() : "";
-  const known = world.living.has(text) && !world.behind.has(node);
+  const known = fixture.living.has(text) && !fixture.behind.has(node);
   switch (path) {
     case "auth/approle/login":
-      return { auth: { client_token: issue(world, "login"), lease_duration: world.loginSeconds } };
+      return { auth: { client_token: issue(fixture, "login"), lease_duration: fixture.loginSeconds } };
     case "auth/token/create/sealwatch-operator": {
       if (!known) throw failed(node, path, "denied");
-      world.asked.push(body);
+      fixture.asked.push(body);
       const { policies, ttl } = body as { readonly policies: readonly string[]; readonly ttl: string };
       const auth = { policies, lease_duration: Number(ttl.replace("s", "")), renewable: false, orphan: false };
       return {
-        auth: { client_token: issue(world, "minted"), ...auth, ...world.given },
-        warnings: world.given["warnings"],
+        auth: { client_token: issue(fixture, "minted"), ...auth, ...fixture.given },
+        warnings: fixture.given["warnings"],
       };
     }
     case "auth/token/revoke-self":
       if (!known) throw failed(node, path, "denied");
-      if (!world.revokesNothing) world.living.clear();
+      if (!fixture.revokesNothing) fixture.living.clear();
       return undefined;
     case "sys/internal/ui/mounts":
       if (!known) throw failed(node, path, "denied");
@@ -150,9 +150,9 @@ function responseBody(node: string, { path, token, body }: VaultRequest, world: 
   }
 }
 
-function issue(world: MintWorld, kind: string): string {
+function issue(fixture: MintFixture, kind: string): string {
   const token = `${kind}-canary`;
-  world.living.add(token);
+  fixture.living.add(token);
   return token;
 }
 

@@ -27,7 +27,7 @@ const CHANNEL = "C0VAULT";
 const CONNECTIONS = 2;
 
 /** Two replicas of sealwatch as processes of their own on one PostgreSQL, with a Slack and two clusters around them. */
-export type RollingWorld = AsyncDisposable & {
+export type RollingFixture = AsyncDisposable & {
   readonly slack: SlackStandIn;
   /** What the replicas keep, read beside them. */
   readonly store: Store;
@@ -43,17 +43,17 @@ export type RollingWorld = AsyncDisposable & {
 };
 
 /** Starts everything; ready when both replicas are connected to Slack. */
-export async function startRollingWorld(): Promise<RollingWorld> {
+export async function startRollingFixture(): Promise<RollingFixture> {
   const cleanup = createCleanup();
   try {
-    return await buildWorld(cleanup);
+    return await buildFixture(cleanup);
   } catch (error) {
     await cleanup.run();
     throw error;
   }
 }
 
-async function buildWorld(cleanup: Cleanup): Promise<RollingWorld> {
+async function buildFixture(cleanup: Cleanup): Promise<RollingFixture> {
   const owned = <T extends AsyncDisposable>(thing: T): T => {
     cleanup.add(async () => await thing[Symbol.asyncDispose]());
     return thing;
