@@ -2,19 +2,19 @@ import type { Actor } from "../people/access/person.ts";
 import { CONTINUE, requiredPhrase } from "../runs/engine/guard.ts";
 import type { OpenRun, Phase } from "../runs/engine/run.ts";
 import type { RunRequest } from "../runs/runner/ports.ts";
-import { personNamed } from "./cast.ts";
-import { deedOf } from "./interactions.ts";
+import { personNamed } from "./users.ts";
+import { actionOf } from "./interactions.ts";
 import type { Interaction } from "./test-file.ts";
 
 // oxlint-disable-next-line complexity -- one case a deed
-export function requestOf(interaction: Interaction, by: Actor, { run, cast }: Standing): RunRequest {
+export function requestOf(interaction: Interaction, by: Actor, { run, users }: Standing): RunRequest {
   const { id: runId, phase, cluster } = run;
   const { at: step } = interaction;
   const gateId = phase.name === "gate" ? phase.gate.id : (run.gates.at(-1)?.gate.id ?? "none");
   const common = { runId, by };
-  const deed = deedOf(interaction);
-  const text = String(interaction[deed]);
-  switch (deed) {
+  const action = actionOf(interaction);
+  const text = String(interaction[action]);
+  switch (action) {
     case "approve":
       return {
         ...common,
@@ -42,7 +42,7 @@ export function requestOf(interaction: Interaction, by: Actor, { run, cast }: St
     case "note":
       return { ...common, type: "note", text };
     case "assign":
-      return { ...common, type: "assign", to: personNamed(cast, text) };
+      return { ...common, type: "assign", to: personNamed(users, text) };
     case "breakLock":
       return { ...common, type: "break-lock", reason: text };
     default:
@@ -50,7 +50,7 @@ export function requestOf(interaction: Interaction, by: Actor, { run, cast }: St
   }
 }
 
-type Standing = { readonly run: OpenRun; readonly cast: ReadonlyMap<string, Actor> };
+type Standing = { readonly run: OpenRun; readonly users: ReadonlyMap<string, Actor> };
 
 function seen(phase: Phase): { readonly planHash?: string } {
   return phase.name === "gate" ? { planHash: phase.gate.planHash } : {};

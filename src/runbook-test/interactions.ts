@@ -1,6 +1,6 @@
 import { CONTINUE, isWithdrawn } from "../runs/engine/guard.ts";
 import type { Asking, Manual, OpenRun, Phase } from "../runs/engine/run.ts";
-import { deedsOf, type Deed, type Interaction } from "./test-file.ts";
+import { actionsOf, type UserAction, type Interaction } from "./test-file.ts";
 
 /** A test need not script the confirmation of a point of no return, which an included runbook may gain at any time. */
 export function unscriptedConfirmation({ phase }: OpenRun, next: Interaction | undefined): Interaction | undefined {
@@ -16,16 +16,16 @@ export function defaultInteraction(phase: Asking | Manual): Interaction {
   return answer === undefined ? { ...here, skip: "the test has no answer" } : { ...here, answer };
 }
 
-export function deedOf(interaction: Interaction): Deed {
-  const [deed] = deedsOf(interaction);
-  if (deed === undefined) throw new Error("a scene without a deed was let pass by its schema");
-  return deed;
+export function actionOf(interaction: Interaction): UserAction {
+  const [action] = actionsOf(interaction);
+  if (action === undefined) throw new Error("a scene without a deed was let pass by its schema");
+  return action;
 }
 
 /** Empty for what the clock or Alertmanager does. */
 export function actorsOf(interaction: Interaction): readonly string[] {
-  const deed = deedOf(interaction);
-  if (deed === "expire" || deed === "alert") return [];
+  const action = actionOf(interaction);
+  if (action === "expire" || action === "alert") return [];
   return typeof interaction.by === "string" ? [interaction.by] : interaction.by;
 }
 
@@ -33,9 +33,10 @@ export function actorsOf(interaction: Interaction): readonly string[] {
 const STANDS: readonly Phase["name"][] = ["gate", "asking", "manual", "waiting", "locking", "held", "stuck", "unknown"];
 
 /**
- * The phases in which each deed is possible. Other deeds are possible whenever the run waits, or any time with `after`.
+ * The phases in which each action is possible. Other actions are possible whenever the run waits, or any time with
+ * `after`.
  */
-const PHASES: Partial<Record<Deed, readonly Phase["name"][]>> = {
+const PHASES: Partial<Record<UserAction, readonly Phase["name"][]>> = {
   approve: ["gate"],
   reject: ["gate"],
   expire: ["gate"],
@@ -54,10 +55,10 @@ export function fits(interaction: Interaction, run: OpenRun): boolean {
   if (phase.name === "between" || phase.step !== interaction.at) return false;
   if (interaction.refused !== undefined) return STANDS.includes(phase.name);
   if (interaction.confirm !== undefined && isWithdrawn(phase)) return false;
-  const possible = PHASES[deedOf(interaction)] ?? STANDS;
+  const possible = PHASES[actionOf(interaction)] ?? STANDS;
   return possible.includes(phase.name) || (possible === STANDS && interaction.after !== undefined);
 }
 
 export function describeInteraction(interaction: Interaction): string {
-  return `${actorsOf(interaction).join(" and ") || "nobody"} does "${deedOf(interaction)}" at "${interaction.at}"`;
+  return `${actorsOf(interaction).join(" and ") || "nobody"} does "${actionOf(interaction)}" at "${interaction.at}"`;
 }

@@ -11,7 +11,7 @@ import { loadCatalog, type CatalogEntry } from "../runbook/catalog/load.ts";
 import { compileProgram } from "../runs/runner/compile-program.ts";
 import type { CompileRun } from "../runs/runner/timeline.ts";
 import type { OwnCalls } from "./scripted-response.ts";
-import { castOf } from "./cast.ts";
+import { createUsers } from "./users.ts";
 import { readTestFile } from "./read-test-file.ts";
 import { type RunbookTestFile, settingOf, type PreparedTest } from "./test-file.ts";
 
@@ -116,7 +116,7 @@ function suiteOf(file: string, written: RunbookTestFile, { entry, own, registry 
   const program = compileProgram(entry.runbook, entry.included, registry, registry.actions);
   // Compiled once for all plays, because compiling takes longer than a play.
   const compile: CompileRun = () => program;
-  const cast = castOf(people);
+  const users = createUsers(people);
   return {
     file,
     entry,
@@ -128,7 +128,7 @@ function suiteOf(file: string, written: RunbookTestFile, { entry, own, registry 
       ...registry,
       own,
       answers: [...test.answers, ...answers],
-      cast,
+      users,
       setting: settingOf(cluster, test.cluster),
       inputs: textsOf({ ...inputs, ...test.inputs }),
     })),

@@ -1,11 +1,11 @@
 import { isWithdrawn } from "../runs/engine/guard.ts";
 import type { FinishedRun, OpenRun } from "../runs/engine/run.ts";
 import { watchedStops } from "../runs/engine/stops.ts";
-import { personNamed } from "./cast.ts";
+import { personNamed } from "./users.ts";
 import { requestOf } from "./interaction-request.ts";
 import {
   actorsOf,
-  deedOf,
+  actionOf,
   defaultInteraction,
   fits,
   describeInteraction,
@@ -32,11 +32,11 @@ export type People = {
 /** An interaction is repeated at most this often after a crash has voided it. */
 const MAX_REPEATS = 3;
 
-export function createPeople({ test, cast, entry }: PreparedTest, environment: TestEnvironment): People {
-  return new ScriptedPeople(test.people, { cast, environment, entry });
+export function createPeople({ test, users, entry }: PreparedTest, environment: TestEnvironment): People {
+  return new ScriptedPeople(test.people, { users, environment, entry });
 }
 
-type Around = Pick<PreparedTest, "cast" | "entry"> & { readonly environment: TestEnvironment };
+type Around = Pick<PreparedTest, "users" | "entry"> & { readonly environment: TestEnvironment };
 
 class ScriptedPeople implements People {
   readonly #interactions: readonly Interaction[];
@@ -62,7 +62,7 @@ class ScriptedPeople implements People {
     if (confirmation !== undefined) return await this.#send(confirmation, "starter", { run, instance });
     if (interaction !== undefined && fits(interaction, run)) {
       if (this.#isTooEarly(interaction)) return { did: "nothing" };
-      return deedOf(interaction) === "expire" ? this.#letExpire(run) : await this.#play(interaction, run, instance);
+      return actionOf(interaction) === "expire" ? this.#letExpire(run) : await this.#play(interaction, run, instance);
     }
     const standIn = this.#standIn(run);
     if (standIn !== undefined) return await this.#send(standIn, actorsOf(standIn)[0] ?? "", { run, instance });
@@ -173,8 +173,8 @@ class ScriptedPeople implements People {
   }
 
   async #send(interaction: Interaction, name: string, { run, instance }: RequestTarget): Promise<Acted> {
-    const { cast, environment } = this.#around;
-    const request = requestOf(interaction, personNamed(cast, name), { run, cast });
+    const { users, environment } = this.#around;
+    const request = requestOf(interaction, personNamed(users, name), { run, users });
     // If the program dies during the request, the request still counts: the crash comes after the append.
     const result = await Promise.race([instance.service.request(request), instance.died]);
     if (result === undefined || environment.crashed()) return { did: "something" };
@@ -184,7 +184,7 @@ class ScriptedPeople implements People {
     const why = result.ok ? "was not refused" : `was refused: ${result.why} (${result.code})`;
     return {
       did: "problem",
-      why: `${name} wanted to ${deedOf(interaction)} at "${interaction.at}" and ${why}${wanted}`,
+      why: `${name} wanted to ${actionOf(interaction)} at "${interaction.at}" and ${why}${wanted}`,
     };
   }
 
@@ -204,7 +204,7 @@ class ScriptedPeople implements People {
       return { did: "something" };
     }
     if (!isLeftToPeople(run, this.#around.environment)) return this.#miss(run);
-    const by = personNamed(this.#around.cast, "admin");
+    const by = personNamed(this.#around.users, "admin");
     await instance.service.request({ type: "abort", runId: run.id, by, reason: "the crash left it to people" });
     return { did: "ended" };
   }

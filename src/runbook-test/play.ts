@@ -1,7 +1,7 @@
 import type { RunEvent } from "../runs/engine/events.ts";
 import { initialRun, replay } from "../runs/engine/evolve.ts";
 import type { FinishedRun, OpenRun, Run } from "../runs/engine/run.ts";
-import { personNamed } from "./cast.ts";
+import { personNamed } from "./users.ts";
 import { notingOutputs } from "./outputs.ts";
 import { createPeople, standing, type People } from "./people.ts";
 import { createInstance, type Instance } from "./environment/instance.ts";
@@ -87,12 +87,12 @@ class Play {
   }
 
   async start(): Promise<void> {
-    const { test, inputs, cast, entry } = this.#prepared;
+    const { test, inputs, users, entry } = this.#prepared;
     void this.#instance.service.begin();
     const started = this.#instance.service.start({
       runbook: entry.runbook.id,
       inputs,
-      by: personNamed(cast, test.by),
+      by: personNamed(users, test.by),
       origin: { surface: "cli", ...(test.alert ? { alertGroup: ALERT } : {}) },
       dryRun: test.dryRun,
     });

@@ -7,7 +7,7 @@ import { allSteps, definitionPath, stepAtPath } from "../runbook/steps.ts";
 import type { OwnCalls } from "./scripted-response.ts";
 import { NODE_CHANGES, type Change } from "./change.ts";
 import { checkResponses, type Problem } from "./check-responses.ts";
-import { castOf } from "./cast.ts";
+import { createUsers } from "./users.ts";
 import { isGone } from "./shipped-steps.ts";
 import { nodeNames, RunbookTestFile, settingOf, type ClusterSetting, type TestCase } from "./test-file.ts";
 
@@ -67,27 +67,27 @@ function ofFile({ runbook, tests }: RunbookTestFile, id: string): readonly Probl
 }
 
 function problemsOf(file: RunbookTestFile, entry: CatalogEntry): readonly Problem[] {
-  const cast = [...castOf(file.people).keys()];
+  const users = [...createUsers(file.people).keys()];
   const common = settingProblems(file.cluster, ["cluster"], nodeNames(file.cluster));
   return [
     ...common,
     ...inputProblems(file.inputs, ["inputs"], entry),
-    ...file.tests.flatMap((test, index) => ofTest(test, { at: ["tests", index], cast, entry, shared: file.cluster })),
+    ...file.tests.flatMap((test, index) => ofTest(test, { at: ["tests", index], users, entry, shared: file.cluster })),
   ];
 }
 
 type TestContext = {
   readonly at: DocumentPath;
-  readonly cast: readonly string[];
+  readonly users: readonly string[];
   readonly entry: CatalogEntry;
   readonly shared: ClusterSetting;
 };
 
-function ofTest(test: TestCase, { at, cast, entry, shared }: TestContext): readonly Problem[] {
+function ofTest(test: TestCase, { at, users, entry, shared }: TestContext): readonly Problem[] {
   const nodes = nodeNames(settingOf(shared, test.cluster));
   const step = (path: string, ...rest: DocumentPath): readonly Problem[] => stepProblems(path, [...at, ...rest], entry);
   const person = (name: string, ...rest: DocumentPath): readonly Problem[] =>
-    nameProblems(name, cast, { path: [...at, ...rest], rule: "unknown-person", what: "person" });
+    nameProblems(name, users, { path: [...at, ...rest], rule: "unknown-person", what: "person" });
   const { gates, failures, path = [], cluster } = test.expect;
   return [
     ...settingProblems(test.cluster, [...at, "cluster"], nodes),

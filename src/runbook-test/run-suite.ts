@@ -9,7 +9,7 @@ import { crashPoints, type CrashPoint } from "./environment/test-environment.ts"
 import type { PreparedTest } from "./test-file.ts";
 
 /** A failed play, with everything needed to see why it failed. */
-export type Flop = {
+export type TestFailure = {
   /** Where the program was killed; undefined for the play without a crash. */
   readonly crash: string | undefined;
   readonly point: CrashPoint | undefined;
@@ -19,7 +19,7 @@ export type Flop = {
 
 type TestResult = {
   readonly name: string;
-  readonly flops: readonly Flop[];
+  readonly flops: readonly TestFailure[];
   /** How often the program was killed. */
   readonly crashes: number;
   /** How many of those plays ended with a call whose effect people had to check. */
@@ -70,8 +70,8 @@ async function resultOf(
   const { name, expect } = prepared.test;
   const differences = evaluateExecution(played, withoutShippedSteps(expect, prepared.entry));
   if (differences.length > 0) {
-    const flop = { crash: undefined, point: undefined, differences, timeline: timelineText(played.events) };
-    return { name, flops: [flop], crashes: 0, leftToPeople: 0 };
+    const failure = { crash: undefined, point: undefined, differences, timeline: timelineText(played.events) };
+    return { name, flops: [failure], crashes: 0, leftToPeople: 0 };
   }
   const { unchecked = [] } = played;
   const passed = { name, ...(unchecked.length > 0 && { unchecked }) };
@@ -84,25 +84,31 @@ async function crashAt(
   prepared: PreparedTest,
   whole: Performance,
 ): Promise<Omit<TestResult, "name">> {
-  const flops: Flop[] = [];
+  const failures: TestFailure[] = [];
   let leftToPeople = 0;
   for (const point of points) {
     const played = await play(prepared, point);
     const differences = evaluateCrash(played, whole);
     if (played.leftToPeople) leftToPeople++;
     if (differences.length === 0) continue;
-    flops.push({ crash: describeCrash(point, played), point, differences, timeline: timelineText(played.events) });
+    failures.push({ crash: describeCrash(point, played), point, differences, timeline: timelineText(played.events) });
   }
-  return { flops, crashes: points.length, leftToPeople };
+  return { flops: failures, crashes: points.length, leftToPeople };
 }
 
-export function testText({ name, flops, crashes, leftToPeople, unchecked = [] }: TestResult): readonly string[] {
+export function testText({
+  name,
+  flops: failures,
+  crashes,
+  leftToPeople,
+  unchecked = [],
+}: TestResult): readonly string[] {
   const killed =
     crashes === 0 ? "" : ` (killed ${crashes} times${leftToPeople === 0 ? "" : `, ${leftToPeople} left to people`})`;
   return [
-    `${flops.length === 0 ? "ok    " : "FAILED"} ${name}${killed}`,
+    `${failures.length === 0 ? "ok    " : "FAILED"} ${name}${killed}`,
     ...unchecked.map((interaction) => `  not checked, because this step is no longer asked here: ${interaction}`),
-    ...flops.flatMap(flopText),
+    ...failures.flatMap(formatFailure),
   ];
 }
 
@@ -118,7 +124,7 @@ function percent({ taken, missed }: Coverage): number {
   return Math.floor((100 * taken.length) / Math.max(1, taken.length + missed.length));
 }
 
-function flopText({ crash, differences, timeline }: Flop): readonly string[] {
+function formatFailure({ crash, differences, timeline }: TestFailure): readonly string[] {
   return [
     ...(crash === undefined ? [] : [`  when sealwatch is killed ${crash}:`]),
     ...differences.flatMap(differenceText),

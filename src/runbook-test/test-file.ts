@@ -154,7 +154,7 @@ const ChangeAt = z.strictObject({
 });
 
 /** The actions that a user can take at a step; an interaction has exactly one of these. */
-const DEEDS = {
+const USER_ACTIONS = {
   approve: z
     .union([z.literal(true), NonEmptyText], "true, or the phrase that is typed")
     .optional()
@@ -181,8 +181,8 @@ const DEEDS = {
   alert: z.enum(["firing", "resolved"]).optional().describe("Alertmanager reports this status for the run's alert."),
 };
 
-export type Deed = keyof typeof DEEDS;
-const DEED_NAMES = Object.keys(DEEDS) as readonly Deed[];
+export type UserAction = keyof typeof USER_ACTIONS;
+const USER_ACTION_NAMES = Object.keys(USER_ACTIONS) as readonly UserAction[];
 
 /** What a person does when the run has reached a step. */
 const Interaction = z
@@ -195,14 +195,14 @@ const Interaction = z
     after: Duration.optional().describe(
       "The delay after the run reaches the step, whether or not it is waiting; default: as soon as it waits.",
     ),
-    ...DEEDS,
+    ...USER_ACTIONS,
     refused: z
       .enum(REFUSALS)
       .optional()
       .describe("The request must be refused for this reason, leaving the run unchanged."),
   })
-  .refine((interaction) => deedsOf(interaction).length === 1, {
-    error: `exactly one of ${DEED_NAMES.join(", ")} is wanted`,
+  .refine((interaction) => actionsOf(interaction).length === 1, {
+    error: `exactly one of ${USER_ACTION_NAMES.join(", ")} is wanted`,
   });
 
 const GateSeen = z.strictObject({
@@ -295,8 +295,8 @@ export type TestCase = z.infer<typeof TestCase>;
 export type Expectation = z.infer<typeof Expectation>;
 export type RunbookTestFile = z.infer<typeof RunbookTestFile>;
 
-export function deedsOf(interaction: Readonly<Partial<Record<Deed, unknown>>>): readonly Deed[] {
-  return DEED_NAMES.filter((name) => interaction[name] !== undefined);
+export function actionsOf(interaction: Readonly<Partial<Record<UserAction, unknown>>>): readonly UserAction[] {
+  return USER_ACTION_NAMES.filter((name) => interaction[name] !== undefined);
 }
 
 /** For editors; draft 2020-12. */
@@ -321,7 +321,7 @@ export type PreparedTest = {
   readonly entry: CatalogEntry;
   readonly setting: ClusterSetting;
   readonly inputs: Readonly<Record<string, string>>;
-  readonly cast: ReadonlyMap<string, Actor>;
+  readonly users: ReadonlyMap<string, Actor>;
   readonly compile: CompileRun;
   readonly checks: ReadonlyMap<string, Check>;
   readonly actions: ReadonlyMap<string, Action>;

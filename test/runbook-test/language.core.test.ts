@@ -10,7 +10,7 @@ if (suite === undefined) throw new Error("the fixture is no good test file");
 describe("a run with gives, causes, finish and built-in names", () => {
   it.each(suite.tests.map(({ test }) => test.name))("%s", async (name) => {
     const { tests } = await runSuite(suite, { crashEverywhere: true, wanted: (each) => each === name });
-    expect(tests.map(({ flops }) => flops)).toEqual([[]]);
+    expect(tests.map(({ flops: failures }) => failures)).toEqual([[]]);
   });
 
   it("counts each likely cause of a table, and that none is, as branches", async () => {

@@ -56,9 +56,9 @@ export async function openRunbook(
   });
 }
 
-async function newRunOf({ app }: Pick<SlackFixture, "app">, deed: () => Promise<unknown>): Promise<string> {
+async function newRunOf({ app }: Pick<SlackFixture, "app">, action: () => Promise<unknown>): Promise<string> {
   const before = new Set((await app.core.runs.list({ limit: 100 })).map(({ run }) => run.id));
-  await deed();
+  await action();
   return await waitFor(
     "a new run",
     async () => (await app.core.runs.list({ limit: 100 })).find(({ run }) => !before.has(run.id))?.run.id,

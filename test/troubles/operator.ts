@@ -34,10 +34,10 @@ export async function write(cluster: OpenBaoCluster, path: string, body: object 
 }
 
 /** Does something so many times, eight at a time. */
-export async function repeat(times: number, deed: (turn: number) => Promise<unknown>): Promise<void> {
+export async function repeat(times: number, action: (turn: number) => Promise<unknown>): Promise<void> {
   let turn = 0;
   const work = async (): Promise<void> => {
-    while (turn < times) await deed(turn++);
+    while (turn < times) await action(turn++);
   };
   await Promise.all(Array.from({ length: 8 }, work));
 }

@@ -69,14 +69,16 @@ function isWanted(name: string, only: string | undefined): boolean {
 }
 
 function isGood({ tests, coverage }: SuiteResult, options: RunbookTestOptions): boolean {
-  return tests.every(({ flops }) => flops.length === 0) && (!options.coverage || coverage.missed.length === 0);
+  return (
+    tests.every(({ flops: failures }) => failures.length === 0) && (!options.coverage || coverage.missed.length === 0)
+  );
 }
 
 type Reported = RunbookTestOptions & { readonly milliseconds: number };
 
 function report(io: Io, results: readonly SuiteResult[], { coverage, json, milliseconds }: Reported): void {
   const tests = results.flatMap((result) => result.tests);
-  const failed = tests.filter(({ flops }) => flops.length > 0).length;
+  const failed = tests.filter(({ flops: failures }) => failures.length > 0).length;
   const crashes = tests.reduce((sum, test) => sum + test.crashes, 0);
   if (json) {
     io.out(

@@ -99,10 +99,10 @@ async function nameOf({ remotePort = 0 }: Socket, nodes: readonly LinkedNode[]):
 /** Forwards bytes in order, each with the delay that is set when it arrives. Also forwards an end or a break. */
 function pass(from: Socket, to: Socket, delayMs: () => number): void {
   from.setNoDelay(true);
-  const later = (deed: () => void): void => {
+  const later = (action: () => void): void => {
     const delay = delayMs();
-    if (delay === 0) deed();
-    else setTimeout(deed, delay);
+    if (delay === 0) action();
+    else setTimeout(action, delay);
   };
   from.on("data", (bytes) =>
     later(() => {

@@ -113,11 +113,11 @@ async function removePeer(cluster: OpenBaoCluster, name: string): Promise<void> 
   await write(cluster, "sys/storage/raft/remove-peer", { server_id: name });
 }
 
-/** Repeats the deed until the trouble is healed, or the stage ends. */
-function keepDoing(hold: AlertTestEnvironment["hold"], deed: () => Promise<void>): Heal {
+/** Repeats the action until the incident is fixed, or the test environment is disposed of. */
+function keepDoing(hold: AlertTestEnvironment["hold"], action: () => Promise<void>): Heal {
   const ending = hold(new DisposableStack());
   const doing = (async () => {
-    while (!ending.disposed) await deed();
+    while (!ending.disposed) await action();
   })();
   // If the test case fails first, its own error says more.
   doing.catch(() => undefined);

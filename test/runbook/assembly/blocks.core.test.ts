@@ -80,8 +80,8 @@ steps:
     ["manual: Work.", { confirm: true }, {}],
     ["manual: Work.", { skip: "no" }, {}],
     [SAVE, { approve: true }, VOIDED],
-  ])("is read anew when people answer between two polls: %s", async (step, deed, more) => {
-    const people = [{ at: "work", after: "30s", ...deed }];
+  ])("is read anew when people answer between two polls: %s", async (step, action, more) => {
+    const people = [{ at: "work", after: "30s", ...action }];
     const test = { cluster: { snapshots: [] }, changes: lose("work"), people, expect: { ...STOPPED, ...more } };
     expect(await differences(guarded(step, { every: "1h" }), test)).toEqual([]);
   });

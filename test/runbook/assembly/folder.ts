@@ -56,7 +56,7 @@ export async function differences(
   } = await inFolder({ ...files, [`${id}.test`]: text }, async (folder) => await loadTests([folder]));
   if (suite === undefined) return ["not loaded", ...findings.map(({ message }) => message)];
   const { tests } = await runSuite(suite, { crashEverywhere, wanted: () => true });
-  return tests.flatMap(({ flops }) =>
-    flops.flatMap((flop) => flop.differences.map(({ what, lines }) => `${what}: ${lines.join(" ")}`)),
+  return tests.flatMap(({ flops: failures }) =>
+    failures.flatMap((failure) => failure.differences.map(({ what, lines }) => `${what}: ${lines.join(" ")}`)),
   );
 }

@@ -93,8 +93,8 @@ export function answeredBy(person: PersonName, value: string): StepHandler {
 }
 
 /** Somebody repairs something outside, and the run detects it by itself. */
-export function mended(deed: (fixture: DrillFixture) => Promise<unknown>): StepHandler {
-  return async ({ fixture }) => void (await deed(fixture));
+export function mended(action: (fixture: DrillFixture) => Promise<unknown>): StepHandler {
+  return async ({ fixture }) => void (await action(fixture));
 }
 
 /** A person retries a failed step. */

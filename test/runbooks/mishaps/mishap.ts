@@ -1,5 +1,5 @@
 import type { Change } from "../../../src/runbook-test/change.ts";
-import { personNamed } from "../../../src/runbook-test/cast.ts";
+import { personNamed } from "../../../src/runbook-test/users.ts";
 import { createPeople, type People } from "../../../src/runbook-test/people.ts";
 import { play } from "../../../src/runbook-test/play.ts";
 import type { TestEnvironment } from "../../../src/runbook-test/environment/test-environment.ts";
@@ -121,23 +121,23 @@ function improvise(prepared: PreparedTest, environment: TestEnvironment, mishap:
     const startedAt = run.steps.find(({ id }) => id === phase.step)?.startedAt ?? 0;
     const waitedMs = environment.time.clock.now() - startedAt - (pausesAt(mishap, phase.step) ? PAUSE_MS : 0);
     if (phase.name === "asking" && phase.guard !== undefined) {
-      const by = personNamed(prepared.cast, "starter");
+      const by = personNamed(prepared.users, "starter");
       const value = requiredPhrase(run) ?? "continue";
       await instance.service.request({ type: "answer", runId: run.id, by, step: phase.step, value });
       return { did: "something" };
     }
     const work = prepared.test.changes.flatMap(({ when, after = 0 }) => (when === phase.step ? [after] : []));
     const givesUp = mishap.skips.includes(phase.step) || waitedMs > Math.max(0, ...work) + PATIENCE_MS;
-    const deed = waitedMs < 0 ? undefined : deedAt(run, prepared, givesUp);
-    if (deed === undefined) return { did: "nothing" };
-    const people = [{ at: phase.step, by: "admin", ...deed }];
+    const action = waitedMs < 0 ? undefined : actionAt(run, prepared, givesUp);
+    if (action === undefined) return { did: "nothing" };
+    const people = [{ at: phase.step, by: "admin", ...action }];
     return await createPeople({ ...prepared, test: { ...prepared.test, people } }, environment).act(run, instance);
   };
 }
 
 const SKIP = { skip: "it is late" };
 
-function deedAt(
+function actionAt(
   { phase, cluster }: OpenRun,
   { test }: PreparedTest,
   givesUp: boolean,

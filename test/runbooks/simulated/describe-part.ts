@@ -3,7 +3,7 @@ import { basename, join } from "node:path";
 import { describe, expect, it } from "@jest/globals";
 import { builtinRunbooks } from "../../../src/lib/package/files.ts";
 import { loadTests, type TestSuite } from "../../../src/runbook-test/load-tests.ts";
-import { runSuite, type Flop } from "../../../src/runbook-test/run-suite.ts";
+import { runSuite, type TestFailure } from "../../../src/runbook-test/run-suite.ts";
 import { RUNBOOKS } from "../../results/subjects.ts";
 import { createStepFilter } from "./once-per-step.ts";
 
@@ -53,10 +53,12 @@ export function describeRunbookTests(
           ...(oncePerStep && { choosePoints: createStepFilter() }),
         });
 
-        const flopped = tests.flatMap(({ name, flops }) =>
-          flops.filter((flop) => !waitsAtAddedTask(flop)).map((flop) => `${name}: ${formatFailure(flop)}`),
+        const failed = tests.flatMap(({ name, flops: failures }) =>
+          failures
+            .filter((failure) => !waitsAtAddedTask(failure))
+            .map((failure) => `${name}: ${formatFailure(failure)}`),
         );
-        expect(flopped).toEqual([]);
+        expect(failed).toEqual([]);
         if (oncePerStep) expect(tests[0]?.crashes).toBeGreaterThan(0);
         else if (crashEverywhere) expect(tests.filter(({ crashes }) => crashes === 0)).toEqual([]);
         if (id === SAMPLER) return;
@@ -70,11 +72,11 @@ export function describeRunbookTests(
   });
 }
 
-function waitsAtAddedTask({ crash, differences, timeline }: Flop): boolean {
+function waitsAtAddedTask({ crash, differences, timeline }: TestFailure): boolean {
   const isOnlyOpen = differences.every(({ what }) => ["play", "path", "outcome"].includes(what));
   return crash !== undefined && isOnlyOpen && ADDED_TASK.test(timeline.at(-1) ?? "");
 }
 
-function formatFailure({ crash = "", differences, timeline }: Flop): string {
+function formatFailure({ crash = "", differences, timeline }: TestFailure): string {
   return [crash, ...differences.flatMap(({ what, lines }) => [what, ...lines]), ...timeline].join("\n");
 }

@@ -72,8 +72,8 @@ describe.each(VERSIONS)("on a simulated HashiCorp Vault %s", (version) => {
     const played = await runSuite({ ...suite, tests }, { crashEverywhere: false, wanted: () => true });
 
     expect(tests).not.toEqual([]);
-    expect(played.tests.flatMap(({ name, flops }) => flops.map(({ differences }) => ({ name, differences })))).toEqual(
-      [],
-    );
+    expect(
+      played.tests.flatMap(({ name, flops: failures }) => failures.map(({ differences }) => ({ name, differences }))),
+    ).toEqual([]);
   });
 });

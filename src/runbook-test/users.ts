@@ -10,7 +10,7 @@ const DEFAULT_PEOPLE: RunbookTestFile["people"] = {
   viewer: { role: "viewer", groups: [] },
 };
 
-export function castOf(people: RunbookTestFile["people"]): ReadonlyMap<string, Actor> {
+export function createUsers(people: RunbookTestFile["people"]): ReadonlyMap<string, Actor> {
   return new Map(
     Object.entries({ ...DEFAULT_PEOPLE, ...people }).map(([name, { role, groups }]) => [
       name,
@@ -20,8 +20,8 @@ export function castOf(people: RunbookTestFile["people"]): ReadonlyMap<string, A
 }
 
 /** Throws for an unknown name, which `readTestFile` has ruled out. */
-export function personNamed(cast: ReadonlyMap<string, Actor>, name: string): Actor {
-  const person = cast.get(name);
+export function personNamed(users: ReadonlyMap<string, Actor>, name: string): Actor {
+  const person = users.get(name);
   if (person === undefined) throw new Error(`nobody is called ${name}`);
   return person;
 }
