@@ -49,7 +49,7 @@ function hasCard(alert: AlertFact, groups: readonly AlertGroup[]): boolean {
       .filter(({ status }) => status === "firing")
       .some((each) =>
         each.own === undefined
-          ? receivedAt >= alert.startsAt && isSameTrouble(each, alert)
+          ? receivedAt >= alert.startsAt && isSameIncident(each, alert)
           : each.fingerprint === alert.fingerprint,
       ),
   );
@@ -114,7 +114,7 @@ export async function joinOwnAlerts(store: AlertStore, incoming: AlertGroup): Pr
     const group = await store.get(key);
     if (group === undefined) continue;
     const recent = group.alerts.filter(({ endsAt = Infinity }) => incoming.receivedAt - endsAt < TRAILS_MS);
-    for (const alert of alerts) if (recent.some((own) => isSameTrouble(own, alert))) joined.add(alert);
+    for (const alert of alerts) if (recent.some((own) => isSameIncident(own, alert))) joined.add(alert);
     await store.put(group, (known = group) => withJoined(known, alerts));
   }
   if (joined.size === 0) return incoming;
@@ -126,7 +126,7 @@ export async function joinOwnAlerts(store: AlertStore, incoming: AlertGroup): Pr
 function withJoined(group: AlertGroup, incoming: readonly AlertFact[]): AlertGroup {
   const alerts = group.alerts.map((alert) => {
     const { own, status, labels, annotations } = alert;
-    const same = incoming.find((each) => each.status === "firing" && isSameTrouble(alert, each));
+    const same = incoming.find((each) => each.status === "firing" && isSameIncident(alert, each));
     if (same === undefined || own === undefined || own.isJoined === true || status === "resolved") return alert;
     const { vault_node: _node, ...further } = same.labels;
     return {
@@ -139,7 +139,7 @@ function withJoined(group: AlertGroup, incoming: readonly AlertFact[]): AlertGro
   return alerts.every((alert, index) => alert === group.alerts[index]) ? group : { ...group, alerts };
 }
 
-function isSameTrouble(left: AlertFact, right: AlertFact): boolean {
+function isSameIncident(left: AlertFact, right: AlertFact): boolean {
   const [one, other] = [left, right].map(({ labels }) => labels["vault_node"] ?? "");
   const isSameMount = left.labels["mount"] === right.labels["mount"];
   return keyOf(left) === keyOf(right) && isSameMount && (one === other || one === "" || other === "");

@@ -162,7 +162,7 @@ function slackPart(options: PartContext): Part {
     used = secrets;
     if (bot.slack.handle !== undefined) slackRouter.become(bot.slack.handle);
     const until = systemClock.now() + CONNECT_MS;
-    while (bot.slack.trouble() !== undefined && systemClock.now() < until && !signal.aborted)
+    while (bot.slack.error() !== undefined && systemClock.now() < until && !signal.aborted)
       await wait(POLL_MS, systemTimers, signal);
   };
   const wereRenewed = async (): Promise<boolean> => {
@@ -171,7 +171,7 @@ function slackPart(options: PartContext): Part {
       return !hasSameSecrets(await readSlackConfig(config.slack, { env }), used);
     } catch (error) {
       // A secret file that is just being rewritten must not stop a working bot.
-      if (bot.slack?.trouble() === undefined) return false;
+      if (bot.slack?.error() === undefined) return false;
       throw error;
     }
   };
@@ -184,7 +184,7 @@ function slackPart(options: PartContext): Part {
         await bot.slack?.stop();
         await start(signal);
       }
-      const why = bot.slack?.trouble();
+      const why = bot.slack?.error();
       if (why === undefined) return;
       throw new FailureError({ reason: "unreachable", retryable: true, message: `cannot use Slack: ${why}` });
     },

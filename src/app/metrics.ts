@@ -121,7 +121,7 @@ export function selfGauges(
       list: () => [
         ...reloadable.leftOut().map(({ part }) => part),
         ...reloadable.runbooks.broken().map(partOf),
-        ...schedules.states.flatMap(({ name, trouble }) => (trouble === undefined ? [] : `schedule ${name}`)),
+        ...schedules.states.flatMap(({ name, error }) => (error === undefined ? [] : `schedule ${name}`)),
       ],
     },
     ...reloadGauges("config", reloadable.config),

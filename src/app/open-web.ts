@@ -41,10 +41,10 @@ export async function openWeb(served: Served, address: string): Promise<OpenWeb>
     router.use("/mcp", assistants(sources, signIn));
   }
   const { slack } = config;
-  const troubles = (): readonly string[] => [
+  const errors = (): readonly string[] => [
     ...partLines(parts.status().filter(({ state }) => state !== "ready")),
-    ...schedules.states.flatMap(({ name, trouble }) =>
-      trouble === undefined ? [] : `schedule ${name} starts no run: ${trouble}`,
+    ...schedules.states.flatMap(({ name, error }) =>
+      error === undefined ? [] : `schedule ${name} starts no run: ${error}`,
     ),
   ];
   const slackUrl =
@@ -52,7 +52,7 @@ export async function openWeb(served: Served, address: string): Promise<OpenWeb>
   const site = (cluster?: string): Site | undefined =>
     siteOf(reloadable.config.current().clusters.find(({ name }) => name === cluster));
   router.use(
-    createWebRouter({ ...sources, exportRun, signIn, slackUrl, site, leftOut: reloadable.leftOut, troubles, logger }),
+    createWebRouter({ ...sources, exportRun, signIn, slackUrl, site, leftOut: reloadable.leftOut, errors, logger }),
   );
   return { router, mayRead: async (request) => signIn === undefined || (await mayReadDetails(signIn, request)) };
 }

@@ -22,13 +22,13 @@ export async function keepSchedules(served: Served, signal: AbortSignal): Promis
   const keep = async (schedule: Schedule): Promise<ScheduleState> => {
     const { name } = schedule;
     const before = schedules.states.find((state) => state.name === name);
-    const trouble = validateSchedule(schedule, config, catalog)?.message;
-    if (trouble !== undefined && trouble !== before?.trouble)
-      logger.error("a schedule is wrong and starts no run", { schedule: name, why: trouble });
-    const scheduled = { ...scheduledOf(schedule), canStart: trouble === undefined };
+    const validationError = validateSchedule(schedule, config, catalog)?.message;
+    if (validationError !== undefined && validationError !== before?.error)
+      logger.error("a schedule is wrong and starts no run", { schedule: name, why: validationError });
+    const scheduled = { ...scheduledOf(schedule), canStart: validationError === undefined };
     const record =
       (await keepSchedule(scheduled, deps).catch((error: unknown) => void failures.push(error))) ?? before?.record;
-    return { name, record, trouble, nextAt: record && scheduled.timetable.next(record.settledUntil) };
+    return { name, record, error: validationError, nextAt: record && scheduled.timetable.next(record.settledUntil) };
   };
   schedules.states = await Promise.all(config.schedule.map(keep));
   await abortUnattended(deps);

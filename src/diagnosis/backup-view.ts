@@ -26,7 +26,7 @@ export type BackupFacts = {
   readonly drill?: { readonly text: string; readonly isTrouble: boolean } | undefined;
   /** Describes other files in the location that were not counted as backups. */
   readonly ignored?: string;
-  /** Set if the location only reports backups; `trouble` is what it says against itself. */
+  /** Set if the destination only reports backups; includes any error that it reports. */
   readonly report?: { readonly trouble: string | undefined };
 };
 

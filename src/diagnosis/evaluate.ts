@@ -24,7 +24,7 @@ export type Memory = {
 };
 
 /** After a longer gap between polls the cluster may have recovered meanwhile, so problems count as new. */
-const SAME_TROUBLE_MS = 15 * 60_000;
+const SAME_INCIDENT_MS = 15 * 60_000;
 
 /** Checks the cluster state for every problem. A problem that is unknown at this poll keeps its start time for the next. */
 export function evaluateCluster(
@@ -36,7 +36,7 @@ export function evaluateCluster(
   const seen: Seen = { ...observed, last: { ...observed.last, raftHistory } };
   const topology = topologyOf(seen);
   const members = seen.nodes.filter(({ name }) => !topology.nonMembers.includes(name));
-  const since = before === undefined || Math.abs(seen.at - before.at) > SAME_TROUBLE_MS ? {} : before.since;
+  const since = before === undefined || Math.abs(seen.at - before.at) > SAME_INCIDENT_MS ? {} : before.since;
   const verdicts = problems.map((problem) => ({ problem, ...examine(problem, seen) }));
   const unknown = verdicts.flatMap(({ problem: { name }, unknown: gap }) =>
     gap === undefined ? [] : [{ name, ...gap }],

@@ -35,7 +35,7 @@ const OUTAGES: ReadonlySet<string> = new Set(
   ),
 );
 
-/** The first signs of trouble, which may be older than the problem that names it. */
+/** When the first symptoms appeared, which may be before a problem was identified. */
 export type Onsets = {
   readonly outage: Timestamp | undefined;
   /** The nodes that are sealed or do not respond. */

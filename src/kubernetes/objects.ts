@@ -89,10 +89,10 @@ export function toPod(pod: V1Pod, container: string | undefined): Pod {
 function containerOf({ spec, status = {} }: V1Pod, wanted: string | undefined) {
   const { name = wanted ?? "", image = "" } = serverOf(spec, wanted) ?? {};
   const container = status.containerStatuses?.find((each) => each.name === name);
-  return { container: name, image, restarts: container?.restartCount ?? 0, ...troubleOf(status, container) };
+  return { container: name, image, restarts: container?.restartCount ?? 0, ...failureDetailsOf(status, container) };
 }
 
-function troubleOf(pod: V1PodStatus, { state = {}, lastState = {} }: Partial<V1ContainerStatus> = {}) {
+function failureDetailsOf(pod: V1PodStatus, { state = {}, lastState = {} }: Partial<V1ContainerStatus> = {}) {
   const scheduling = pod.conditions?.find((each) => each.type === "PodScheduled" && each.status === "False");
   const terminated = state.terminated ?? lastState.terminated;
   return {

@@ -153,7 +153,7 @@ export type Host = {
   /** Undefined if its kubelet does not report. */
   readonly isReady: boolean | undefined;
   readonly isCordoned: boolean;
-  /** Its conditions that mean trouble and hold, such as `DiskPressure`. */
+  /** Its active problem conditions, such as `DiskPressure`. */
   readonly pressures: readonly string[];
 };
 

@@ -39,7 +39,7 @@ export type Failure = {
 };
 
 /**
- * Why sealwatch cannot reach a server that may well be running: the TLS handshake failed, or the trouble is on
+ * Why sealwatch cannot reach a server that may well be running: the TLS handshake failed, or the fault is on
  * sealwatch's own side (no name server, no network, no file descriptors) and says nothing about the server.
  */
 export type Obstacle =

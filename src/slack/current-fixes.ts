@@ -7,13 +7,13 @@ import type { Prefill } from "./render/start-button.ts";
 /** A runbook, prefilled with the cluster and node of a problem. */
 export type Fix = Required<Pick<Prefill, "id" | "inputs">> & { readonly title: string };
 
-type Trouble = { readonly runbook?: string | undefined; readonly node?: string | undefined };
+type FixableProblem = { readonly runbook?: string | undefined; readonly node?: string | undefined };
 
 /** A problem without a runbook of its own gets the general one. */
-export function fixFor({ catalog }: Pick<Bot, "catalog">, cluster: string, trouble: Trouble): Fix | undefined {
-  const { runbook } = catalog().get(trouble.runbook ?? "") ?? catalog().get("diagnose") ?? {};
+export function fixFor({ catalog }: Pick<Bot, "catalog">, cluster: string, problem: FixableProblem): Fix | undefined {
+  const { runbook } = catalog().get(problem.runbook ?? "") ?? catalog().get("diagnose") ?? {};
   if (runbook === undefined) return undefined;
-  return { id: runbook.id, title: runbook.title, inputs: inputsFor(runbook.inputs, { cluster, node: trouble.node }) };
+  return { id: runbook.id, title: runbook.title, inputs: inputsFor(runbook.inputs, { cluster, node: problem.node }) };
 }
 
 type CurrentFixes = {

@@ -3,7 +3,7 @@ import type { ClusterStatusView } from "../diagnosis/status-view.ts";
 import type { Timestamp } from "../lib/clock.ts";
 
 /** The backup may still be fresh, but the job that makes it no longer works. */
-export function isTroubled({ report, broken }: BackupFacts): boolean {
+export function isBackupJobFailing({ report, broken }: BackupFacts): boolean {
   return report?.trouble !== undefined || broken?.isUnfinished === false;
 }
 

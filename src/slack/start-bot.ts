@@ -27,7 +27,7 @@ export type SlackBot = {
   /** `connecting` also applies while all connections are lost and being reopened. */
   readonly state: () => TransportState;
   /** Why the bot cannot talk to Slack at the moment; undefined if it can. */
-  readonly trouble: () => string | undefined;
+  readonly error: () => string | undefined;
   /** The number of open Socket Mode connections; undefined in HTTP mode. */
   readonly connections: () => number | undefined;
   /** What waits in the outbox, and whether this replica is the sender. */
@@ -78,7 +78,7 @@ export async function startSlackBot(options: SlackBotOptions): Promise<SlackBot>
   return {
     publishAlert: ({ key }) => publisher.note(`alert:${key}`),
     state: transport.state,
-    trouble: () => {
+    error: () => {
       if (transport.state() !== "connected")
         return `no connection to Slack: ${transport.why?.() ?? "none was made yet"}`;
       const errorCode = refusal();

@@ -67,7 +67,7 @@ describeWith(["chromium"], "the demo's page", () => {
   });
 
   it("raises an alert for each fault of a whole cluster, and takes it back", async () => {
-    const troubles = [
+    const incidents = [
       ["Stale backup", "VaultBackupStale", "New backup"],
       ["KMS gone", "VaultKmsUnavailable", "KMS back"],
       ["Flood of leases", "VaultLeasesMany", "Few leases"],
@@ -75,9 +75,9 @@ describeWith(["chromium"], "the demo's page", () => {
     ] as const;
     const alerts = page.locator("#alerts");
 
-    for (const [fault] of troubles) await page.getByRole("button", { name: fault }).click();
-    for (const [, alert] of troubles) await alerts.getByText(alert).waitFor();
-    for (const [, , repair] of troubles) await page.getByRole("button", { name: repair }).click();
+    for (const [fault] of incidents) await page.getByRole("button", { name: fault }).click();
+    for (const [, alert] of incidents) await alerts.getByText(alert).waitFor();
+    for (const [, , repair] of incidents) await page.getByRole("button", { name: repair }).click();
     await alerts.getByText("None fires").waitFor();
 
     expect(faults).toEqual([]);

@@ -286,8 +286,8 @@ describeWith(["openbao", "openssl", "prometheus"], "the exporter through the sta
     expect(await one(`max_over_time(scrape_duration_seconds{job="sealwatch"}[30m])`)).toBeLessThan(SCRAPE_S);
     expect(await one(`scrape_samples_scraped - scrape_samples_post_metric_relabeling`)).toBe(0);
     const own = await (await fetch(`${prometheus.address}/metrics`)).text();
-    for (const trouble of ["duplicate_timestamp", "out_of_order", "out_of_bounds"])
-      expect(own).toMatch(new RegExp(`^prometheus_target_scrapes_sample_${trouble}_total 0$`, "mu"));
+    for (const error of ["duplicate_timestamp", "out_of_order", "out_of_bounds"])
+      expect(own).toMatch(new RegExp(`^prometheus_target_scrapes_sample_${error}_total 0$`, "mu"));
     for (const collector of TOKEN_FREE)
       expect(await one(`min_over_time(sealwatch_collector_success{collector="${collector}"}[30m])`)).toBe(1);
   });

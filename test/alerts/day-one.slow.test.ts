@@ -12,7 +12,7 @@ import { startPrometheus } from "../support/prometheus.ts";
 import { describeOnBoth } from "../support/real.ts";
 import { PROBLEM_ALERTS, impatient, writeRules } from "../support/rules.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
-import { editConfig, restart } from "../troubles/operator.ts";
+import { editConfig, restart } from "../incidents/operator.ts";
 
 const collectors = createCollectors({ backups: [] }).filter(({ name }) =>
   DEFAULT_COLLECTORS.some((each) => each === name),

@@ -40,8 +40,8 @@ async function startReceivers() {
     const { payload } = body as { payload: { severity: string } };
     response.json(sent[payload.severity === "critical" ? "pages" : "others"].push(body));
   });
-  let trouble = 0;
-  others.get("/metrics", (_request, response) => void response.type("text/plain").send(`trouble ${trouble}\n`));
+  let gaugeValue = 0;
+  others.get("/metrics", (_request, response) => void response.type("text/plain").send(`trouble ${gaugeValue}\n`));
   const webhook = createAlertmanagerRouter({
     token: () => new Secret(KEY),
     store: alerts,
@@ -49,7 +49,7 @@ async function startReceivers() {
     onGroup: () => {},
   });
   const { address, close } = await startHttpServer({ listen: "127.0.0.1:0", routers: [webhook, others] });
-  return { address, alerts, sent, fire: () => void (trouble = 1), [Symbol.asyncDispose]: close };
+  return { address, alerts, sent, fire: () => void (gaugeValue = 1), [Symbol.asyncDispose]: close };
 }
 
 /** The example with shorter times, and with every address on loopback. */

@@ -17,6 +17,6 @@ export type Example = {
   readonly firesWithout?: readonly string[];
   /** It fires when all series end. */
   readonly firesWithoutAny?: boolean;
-  /** It compares with the past, so a Prometheus that starts in the middle of the trouble does not see it. */
+  /** It compares with the past, so a Prometheus that starts in the middle of the incident does not see it. */
   readonly needsPast?: boolean;
 };

@@ -6,10 +6,10 @@ import { waitFor } from "../../src/demo/wait-for.ts";
 import { parseDuration } from "../../src/lib/duration.ts";
 import { describeOnBoth } from "../support/real.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
-import { every, startApplication } from "../troubles/application.ts";
-import { alertsEver } from "../troubles/healthy-life.ts";
-import { saveSnapshot, write } from "../troubles/operator.ts";
-import { startTroubledWorld } from "../troubles/troubled-world.ts";
+import { every, startApplication } from "../incidents/application.ts";
+import { alertsEver } from "../incidents/healthy-life.ts";
+import { saveSnapshot, write } from "../incidents/operator.ts";
+import { startIncidentFixture } from "../incidents/incident-fixture.ts";
 
 /*
  * Compressed: the rules' `for`, ranges and offsets, and the interval of the hourly backups. Not compressed: the clocks
@@ -20,7 +20,7 @@ const HOUR_MS = 3_600_000 / SPEED;
 const DAY_MS = 24 * HOUR_MS;
 const SCRAPE_MS = 4000;
 
-/** A hiccup of the machine is not compressed either: one slow scrape must not stand for eight minutes of trouble. */
+/** A hiccup of the machine is not compressed either: one slow scrape must not stand for an eight-minute incident. */
 const SHORTEST_FOR_MS = 20_000;
 
 async function compressedRules(): Promise<Tuning> {
@@ -38,7 +38,7 @@ describe("a day in twelve minutes,", () => {
       async () => {
         await using backups = await temporaryDirectory();
         const destination = { name: "hourly", directory: backups.path, interval: `${HOUR_MS}ms`, refresh: "5s" };
-        await using fixture = await startTroubledWorld(
+        await using fixture = await startIncidentFixture(
           { product, nodes: 3, tls: false, multiplier: 5 },
           await compressedRules(),
           { scrapeMs: SCRAPE_MS, readInterval: `${SCRAPE_MS}ms`, entry: () => ({ backups: [destination] }) },

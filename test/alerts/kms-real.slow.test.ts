@@ -6,7 +6,7 @@ import { serve } from "../exporter/serve.ts";
 import { openBaoForTest } from "../support/openbao.ts";
 import { describeWith } from "../support/real.ts";
 import { waitUntilSettled } from "../support/settled.ts";
-import { restart, write } from "../troubles/operator.ts";
+import { restart, write } from "../incidents/operator.ts";
 
 const PATIENCE = { timeoutMs: 240_000, everyMs: 500 };
 

@@ -14,7 +14,7 @@ import { contextOf } from "../contracts/action.contract.ts";
 import { scrape } from "../exporter/scrape.ts";
 import { openBaoForTest } from "../support/openbao.ts";
 import { describeWith } from "../support/real.ts";
-import { write } from "../troubles/operator.ts";
+import { write } from "../incidents/operator.ts";
 
 const ACCESS = [
   { way: "a token", access: { token: { env: "TOKEN" } } },

@@ -3,9 +3,9 @@ import type { ServerProduct } from "../../src/demo/openbao/openbao.ts";
 import { standbysOf } from "../runbooks/drills/seen.ts";
 import { describeWith } from "../support/real.ts";
 import { waitUntilSettled } from "../support/settled.ts";
-import { write } from "../troubles/operator.ts";
-import { waitForSeries } from "../troubles/surfaces.ts";
-import { startTroubledWorld, type TroubledWorld } from "../troubles/troubled-world.ts";
+import { write } from "../incidents/operator.ts";
+import { waitForSeries } from "../incidents/surfaces.ts";
+import { startIncidentFixture, type IncidentFixture } from "../incidents/incident-fixture.ts";
 
 const PATIENCE_MS = 200_000;
 const TEST_MS = 900_000;
@@ -22,13 +22,13 @@ const SHORTENED = [
   ...Object.values(WHILE_RUNNING),
 ];
 
-async function startFixture(product: ServerProduct): Promise<TroubledWorld> {
+async function startFixture(product: ServerProduct): Promise<IncidentFixture> {
   const alerts = Object.fromEntries(SHORTENED.map((alert) => [alert, { for: "5s" }]));
-  return await startTroubledWorld({ product, nodes: 3, tls: false }, { alerts });
+  return await startIncidentFixture({ product, nodes: 3, tls: false }, { alerts });
 }
 
 /** Waits until the node has this alert and no other. */
-async function waitForOnly({ prometheus }: TroubledWorld, node: string, alert: string): Promise<void> {
+async function waitForOnly({ prometheus }: IncidentFixture, node: string, alert: string): Promise<void> {
   const others = `ALERTS{vault_node="${node}",alertname!="${alert}"}`;
   const query = `ALERTS{vault_node="${node}",alertname="${alert}",alertstate="firing"} unless on () ${others}`;
   await waitForSeries(prometheus, query);

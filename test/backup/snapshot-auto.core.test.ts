@@ -109,11 +109,14 @@ describe("automated snapshots, on responses in the documented shape", () => {
 
   it("never take the end of a failed attempt for a success", async () => {
     await using vault = await startEnterprise();
-    const trouble = { reason: "failed", text: `the last automated snapshot failed at ${SECOND}: "disk full"` };
+    const error = { reason: "failed", text: `the last automated snapshot failed at ${SECOND}: "disk full"` };
 
-    expect(await vault.reportAfter(attempt(SECOND, "disk full"))).toEqual({ lastSuccess: "unknown", trouble });
+    expect(await vault.reportAfter(attempt(SECOND, "disk full"))).toEqual({ lastSuccess: "unknown", trouble: error });
     await vault.reportAfter(attempt(FIRST));
-    expect(await vault.reportAfter(attempt(SECOND, "disk full"))).toEqual({ lastSuccess: Date.parse(FIRST), trouble });
+    expect(await vault.reportAfter(attempt(SECOND, "disk full"))).toEqual({
+      lastSuccess: Date.parse(FIRST),
+      trouble: error,
+    });
     expect(await vault.reportAfter(attempt(THIRD))).toEqual({ lastSuccess: Date.parse(THIRD) });
   });
 

@@ -7,7 +7,7 @@ import { createDrillRecords } from "../../src/runs/store/drill-records.ts";
 import { startDrill, type DrillFixture } from "../runbooks/drills/drill-fixture.ts";
 import { describeOnBoth } from "../support/real.ts";
 import { PEOPLE } from "../support/slack-people.ts";
-import { saveSnapshot, write } from "../troubles/operator.ts";
+import { saveSnapshot, write } from "../incidents/operator.ts";
 import { withFlippedBit } from "./make-snapshot.ts";
 
 /** Waits for a scrape that has a line with this pattern; gives the page. */

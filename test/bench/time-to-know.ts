@@ -12,7 +12,7 @@ import { ALERTS } from "../alerts/read-alerts.ts";
 import { requireBinary } from "../support/binaries.ts";
 import { startLoopbackServer } from "../support/loopback-server.ts";
 import { waitUntilSettled } from "../support/settled.ts";
-import { startShippedAlertmanager } from "../troubles/shipped-alertmanager.ts";
+import { startShippedAlertmanager } from "../incidents/shipped-alertmanager.ts";
 import { buildProgram } from "./built.ts";
 import { reportLimit } from "./report.ts";
 

@@ -1,6 +1,6 @@
 /* What a rotation of the keyring does to the servers if a fault cuts it off. The alerts that follow are true. */
-import { nodesWithoutKey } from "../troubles/cut-rotation.ts";
-import { restart } from "../troubles/operator.ts";
+import { nodesWithoutKey } from "../incidents/cut-rotation.ts";
+import { restart } from "../incidents/operator.ts";
 import type { ChaosFixture } from "./fixture.ts";
 
 /**

@@ -1,4 +1,4 @@
-/* The promises that need a particular trouble. These scenes are played while nothing else is broken. */
+/* The promises that need a particular incident. These scenarios run while nothing else is broken. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFile, writeFile } from "node:fs/promises";

@@ -14,8 +14,8 @@ import { evaluateSketch } from "../diagnosis/seen.ts";
 import { fakeCluster } from "../exporter/cluster-fixture.ts";
 import { outcomeOf } from "../exporter/scrape.ts";
 
-/** How each trouble shows in the metrics and the log, and to `doctor`. No two are alike. */
-const TROUBLES = {
+/** How each fault shows in the metrics and the log, and to `doctor`. No two are alike. */
+const FAULTS = {
   disabled: { label: "state", value: "disabled", level: "problem" },
   "pending-deletion": { label: "state", value: "pending-deletion", level: "problem" },
   missing: { label: "reason", value: "not-found", level: "problem" },
@@ -24,10 +24,10 @@ const TROUBLES = {
   unreachable: { label: "reason", value: "unreachable", level: "warning" },
 } as const;
 
-export type Trouble = keyof typeof TROUBLES;
+export type KeyFault = keyof typeof FAULTS;
 
 /** `forbidden`: enabled, and sealwatch may describe it but not use it. */
-export type Situation = Trouble | "enabled" | "forbidden";
+export type Situation = KeyFault | "enabled" | "forbidden";
 
 type Provider = {
   /** A key in this situation, with `roundTrip: true` where the provider has one. */
@@ -58,14 +58,14 @@ export function keyServiceContract({ keyThatIs, never = [], hasRoundTrip = true,
     expect(metrics.samples).toContain('state="enabled"} 1');
   });
 
-  const troubles = (Object.keys(TROUBLES) as Trouble[]).filter((trouble) => !never.includes(trouble));
-  it.each(troubles)("distinguishes %s from every other fault, in every output", async (trouble) => {
-    const { report, log, verdict, metrics } = await see(trouble);
+  const faults = (Object.keys(FAULTS) as KeyFault[]).filter((fault) => !never.includes(fault));
+  it.each(faults)("distinguishes %s from every other fault, in every output", async (fault) => {
+    const { report, log, verdict, metrics } = await see(fault);
 
-    const { label, value, level } = TROUBLES[trouble];
-    expect(report).toMatchObject({ condition: trouble, roundTrip: "not-tried" });
+    const { label, value, level } = FAULTS[fault];
+    expect(report).toMatchObject({ condition: fault, roundTrip: "not-tried" });
     expect(report.command !== undefined).toBe(label === "state");
-    expect(report.deletionAt !== undefined).toBe(trouble === "pending-deletion");
+    expect(report.deletionAt !== undefined).toBe(fault === "pending-deletion");
     expect(log).toEqual([expect.objectContaining({ [label]: value })]);
     expect(verdict).toMatchObject({
       level,

@@ -62,7 +62,7 @@ function suite(product: ServerProduct): void {
 
   it("show a sealed node, its run and a lost destination after a leader change", async () => {
     await fixture.stepDown();
-    const sealed = await fixture.makeTrouble();
+    const sealed = await fixture.causeIncident();
 
     await soon(async (view) => {
       expect(await shown("Nodes out of service", view)).toEqual(["1 (red)"]);

@@ -129,7 +129,7 @@ export async function watchCluster(product: ServerProduct, scrapeSeconds: number
       await until("min(sealwatch_cluster_leader_changes_total) > 0");
     },
     /** Seals a standby, leaves its runbook waiting for the key shares, and takes a destination away. */
-    makeTrouble: async (): Promise<string> => {
+    causeIncident: async (): Promise<string> => {
       const active = await cluster.activeNode();
       const { name } = cluster.nodes.find((node) => node.name !== active.name) ?? active;
       await rm(offsite, { recursive: true });

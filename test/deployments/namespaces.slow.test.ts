@@ -17,7 +17,7 @@ import { describeWith } from "../support/real.ts";
 const LEASES = { command: "runbook lease-explosion" };
 const EMERGENCY = { command: "runbook emergency-seal prod" };
 const RESOLVED = { status: "finished", result: "resolved" };
-const TROUBLE = /^sealwatch_(?:problem\{(?!.*backup).*|collector_success\{.*\} 0)$/gmu;
+const PROBLEM_SERIES = /^sealwatch_(?:problem\{(?!.*backup).*|collector_success\{.*\} 0)$/gmu;
 const LOGIN = { role_id: "app" };
 const PATIENCE_MS = 300_000;
 
@@ -39,7 +39,7 @@ describeWith(["openbao", "openssl"], "OpenBao with namespaces", () => {
       await post(cluster, namespaceApi("team"));
       const unseal = await createSealable(cluster, "team/pay");
       await seeMetric(fixture, /namespace_sealed\{.*"team\/pay"\} 0/u);
-      expect((await fixture.scrape()).match(TROUBLE)).toBeNull();
+      expect((await fixture.scrape()).match(PROBLEM_SERIES)).toBeNull();
       expect(await fixture.terminal("status")).not.toMatch(/Not checked: .*namespace/u);
 
       for (const step of ["kill", "start", "unseal"] as const)
@@ -142,7 +142,7 @@ describeWith(["openbao", "openssl"], "OpenBao with namespaces", () => {
 
       const page = await seeMetric(fixture, /unseen_leases.* (?:299|300)/u);
       expect(page).toMatch(/lease_walk_complete.* 0/u);
-      expect(page.match(TROUBLE)).toBeNull();
+      expect(page.match(PROBLEM_SERIES)).toBeNull();
       // Just after its start, the server may not have stored its listing of the backups for the terminal.
       expect(await fixture.terminal("status")).toMatch(
         /^prod: (?:Healthy|Unknown.*Not checked: broken-backup, stale-backup,)/su,
@@ -167,7 +167,7 @@ describeWith(["openbao", "openssl"], "OpenBao with namespaces", () => {
       fixture.env["VAULT"] = await createTokenIn(cluster, "admin/", await fixture.terminal("policy", "all"));
       await start();
 
-      for (let scrapes = 0; scrapes < 2; scrapes++) expect((await fixture.scrape()).match(TROUBLE)).toBeNull();
+      for (let scrapes = 0; scrapes < 2; scrapes++) expect((await fixture.scrape()).match(PROBLEM_SERIES)).toBeNull();
       for (const command of ["status", "doctor"]) {
         const said = (await fixture.terminal(command)).replaceAll(/\s+/gu, " ");
         expect(said.split("a token of the root namespace")).toHaveLength(2);

@@ -8,7 +8,7 @@ import { requireBinary } from "../support/binaries.ts";
 import { openBaoForTest } from "../support/openbao.ts";
 import { describeOnBoth } from "../support/real.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
-import { openssl, saveSnapshot, write } from "../troubles/operator.ts";
+import { openssl, saveSnapshot, write } from "../incidents/operator.ts";
 import { eventually, watch, type Watch } from "./deployment.ts";
 
 jest.setTimeout(300_000);

@@ -30,7 +30,7 @@ describe("evaluating a cluster", () => {
     expect(second.evaluation.problems).toMatchObject([{ since: NOW, isSettled: true }]);
   });
 
-  it("does not take a trouble for one that lasted when nobody looked in between", () => {
+  it("treats a problem as new after a long gap between polls", () => {
     const { memory } = evaluateCluster([limps], seen(), undefined);
     const later = (minutes: number) =>
       evaluateCluster([limps], seen({ at: NOW + minutes * 60_000 }), memory).evaluation;

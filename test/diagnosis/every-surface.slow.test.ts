@@ -18,7 +18,7 @@ import { describeOnBoth, describeWith } from "../support/real.ts";
 import { impatient, writeRules } from "../support/rules.ts";
 import { PEOPLE } from "../support/slack-people.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
-import { restart } from "../troubles/operator.ts";
+import { restart } from "../incidents/operator.ts";
 
 const SENTENCE = /Sealed on purpose by erin at [\d: -]+ UTC\. Do not unseal\./u;
 const RUNBOOK_TEXTS = {

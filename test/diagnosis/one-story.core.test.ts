@@ -16,7 +16,7 @@ import { call } from "../cli/captured-io.ts";
 import { startClusterFiles } from "../cli/cluster-files.ts";
 import { fakeBot, type } from "../slack/fake-bot.ts";
 
-const TROUBLES: readonly { readonly name: string; readonly make: (cluster: SimulatedCluster) => unknown }[] = [
+const INCIDENTS: readonly { readonly name: string; readonly make: (cluster: SimulatedCluster) => unknown }[] = [
   { name: "a sealed node", make: (cluster) => cluster.seal("vault-2") },
   { name: "a node whose process does not run", make: async (cluster) => await cluster.stop("vault-2") },
   { name: "a node that does not answer", make: (cluster) => cluster.freeze("vault-2") },
@@ -28,8 +28,8 @@ const TROUBLES: readonly { readonly name: string; readonly make: (cluster: Simul
   },
 ];
 
-describe("one trouble has one story", () => {
-  it.each(TROUBLES)("about $name, wherever it is reported", async ({ make }) => {
+describe("all interfaces use the same wording", () => {
+  it.each(INCIDENTS)("about $name, wherever it is reported", async ({ make }) => {
     await using files = await startClusterFiles({ listen: "127.0.0.1:0" });
     await make(files.cluster);
     const says = await saidByStatus(files.config);

@@ -8,19 +8,19 @@ import { createMemoryStore } from "../../src/runs/store/sqlite/open.ts";
 import { createVaultCluster } from "../../src/vault/create-cluster.ts";
 import { openBaoForTest } from "../support/openbao.ts";
 import { describeWith } from "../support/real.ts";
-import { blockTakeovers } from "../troubles/audit-pipes.ts";
-import { leaveStandbysWithoutKey } from "../troubles/cut-rotation.ts";
-import { restart } from "../troubles/operator.ts";
+import { blockTakeovers } from "../incidents/audit-pipes.ts";
+import { leaveStandbysWithoutKey } from "../incidents/cut-rotation.ts";
+import { restart } from "../incidents/operator.ts";
 
 /** A removed node of HashiCorp's says so and serves nothing; OpenBao's goes on with its old data. */
 const REMOVED: Readonly<Record<ServerProduct, string>> = { vault: "removed-node", openbao: "stale-node" };
 
-describeWith(["vault", "openssl"], "a real HashiCorp Vault", () => troubles("vault"));
-describeWith(["openbao", "openssl"], "a real OpenBao", () => troubles("openbao"));
+describeWith(["vault", "openssl"], "a real HashiCorp Vault", () => testIncidents("vault"));
+describeWith(["openbao", "openssl"], "a real OpenBao", () => testIncidents("openbao"));
 
 type Poll = () => Promise<Evaluation>;
 
-function troubles(product: ServerProduct): void {
+function testIncidents(product: ServerProduct): void {
   let servers: OpenBaoCluster;
   let poll: Poll;
   const started = new AsyncDisposableStack();

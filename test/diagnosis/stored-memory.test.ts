@@ -59,7 +59,7 @@ describe("the state that a poll passes to the next", () => {
     expect(saved).toEqual([T0, T0 + 15_000, T0 + 17_000]);
   });
 
-  it("knows a trouble's beginning also when a look came before the store was open", async () => {
+  it("knows an incident's beginning also when a poll came before the store was open", async () => {
     const { memory, start } = startFixture();
     memory.save("prod", { ...memoryAt(0, { "no-leader ": T0, "over ": T0 }), last: { members: MEMBERS } });
     await memory.flush();

@@ -44,7 +44,7 @@ describe("collect", () => {
 
   it("reports the problems that it can evaluate when one of the diagnosis' reads outlasts the deadline", async () => {
     const deadline = new AbortController();
-    const troubled = fakeCluster({
+    const faulty = fakeCluster({
       nodes: [
         { name: "vault-0", state: "active" },
         { name: "vault-1", state: "standby" },
@@ -52,9 +52,9 @@ describe("collect", () => {
       ],
     });
     const autopilotState = () => new Promise(() => setImmediate(() => deadline.abort()));
-    Object.assign(troubled.node("vault-0"), { autopilotState });
+    Object.assign(faulty.node("vault-0"), { autopilotState });
 
-    const [{ families }] = await scrape(troubled, [createProblemsCollector()], { signal: deadline.signal });
+    const [{ families }] = await scrape(faulty, [createProblemsCollector()], { signal: deadline.signal });
 
     const valueOf = (metric: string, problem: string) =>
       families.find(({ name }) => name === metric)?.samples.find(({ labels }) => labels["problem"] === problem)?.value;

@@ -55,7 +55,7 @@ describe("the series of the exporter", () => {
       "sealwatch_mount_successes_total",
       // Only with two problems at once: test/diagnosis/safe-advice.core.test.ts.
       "sealwatch_problem_advice_withheld",
-      // Only where the server has process_*: test/troubles/leader.slow.test.ts.
+      // Only where the server has process_*: test/incidents/leader.slow.test.ts.
       "sealwatch_server_max_fds",
       "sealwatch_server_open_fds",
       "sealwatch_server_resident_memory_bytes",

@@ -52,7 +52,7 @@ export function runbookOf(file: string): string | undefined {
 
 /** Has Jest register the tests and run none, which needs no server. */
 export async function listProofs(): Promise<readonly Proof[]> {
-  const args = [JEST, DRILLS, "test/alerts/cases/", "test/troubles/", "--testNamePattern=^$", "--json", "--runInBand"];
+  const args = [JEST, DRILLS, "test/alerts/cases/", "test/incidents/", "--testNamePattern=^$", "--json", "--runInBand"];
   const env = { ...process.env, SEALWATCH_REQUIRE: "" };
   const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: packageRoot, env, maxBuffer: 1e8 });
   const { testResults } = JSON.parse(stdout) as { testResults: { name: string; assertionResults: Test[] }[] };

@@ -28,7 +28,7 @@ await fixture.stepDown();
 await minute(1);
 await fixture.backUp();
 await minute(1);
-await fixture.makeTrouble();
+await fixture.causeIncident();
 await minute(1);
 
 const view = fixture.view();

@@ -4,8 +4,8 @@ import { abortedBy, carryOut } from "../runbooks/drills/carry-out.ts";
 import { startDrill } from "../runbooks/drills/drill-fixture.ts";
 import { startPostgresql } from "../support/postgresql.ts";
 import { describeOnBoth } from "../support/real.ts";
-import { every } from "../troubles/application.ts";
-import { write } from "../troubles/operator.ts";
+import { every } from "../incidents/application.ts";
+import { write } from "../incidents/operator.ts";
 
 jest.setTimeout(180_000);
 

@@ -210,7 +210,7 @@ function notLeaderFact({ node, view, member }: RemovalFacts): Precondition {
   };
 }
 
-/** A node that works is given up only while the data stays on at least two others, and no other voter is in trouble. */
+/** A running node is removed only while the data stays on at least two others, and all other voters are healthy. */
 function othersFact({ node, view, member }: RemovalFacts): Precondition {
   const others = view.members.filter(({ id, voter }) => voter && id !== member?.id);
   const unhealthy = others.flatMap(({ name, healthy }) => (healthy ? [] : [name])).sort();

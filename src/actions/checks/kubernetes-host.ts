@@ -32,9 +32,15 @@ export const kubernetesHost = defineCheck({
     if (name === "") return { ...unknown, summary: `The pod ${pod} is on no host` };
     try {
       const host = await workload.host(name, context);
-      const troubles = troublesOf(host);
-      const state = troubles.length === 0 ? "ready, without pressure" : troubles.join(", ");
-      return { known: true, name, ready: host?.isReady === true, troubles, summary: `The host ${name}: ${state}` };
+      const problems = problemsOf(host);
+      const state = problems.length === 0 ? "ready, without pressure" : problems.join(", ");
+      return {
+        known: true,
+        name,
+        ready: host?.isReady === true,
+        troubles: problems,
+        summary: `The host ${name}: ${state}`,
+      };
     } catch (error) {
       if (!(error instanceof FailureError) || error.reason !== "denied") throw error;
       return { ...unknown, summary: `The state of the host ${name} is unknown: ${error.message}` };
@@ -42,7 +48,7 @@ export const kubernetesHost = defineCheck({
   },
 });
 
-function troublesOf(host: Host | undefined): string[] {
+function problemsOf(host: Host | undefined): string[] {
   if (host === undefined) return ["gone"];
   const readiness = { true: [], false: ["not ready"], undefined: ["silent"] }[`${host.isReady}`];
   return [...readiness, ...(host.isCordoned ? ["cordoned"] : []), ...host.pressures];

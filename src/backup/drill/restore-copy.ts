@@ -152,8 +152,8 @@ async function poll<T>(
     });
     signal.throwIfAborted();
     if (seen !== undefined) return seen;
-    const { trouble, hasExited } = server.observe();
-    if (trouble !== undefined) throw refusal(`the scratch server cannot ${task}: ${trouble}`);
+    const { error: fatalError, hasExited } = server.observe();
+    if (fatalError !== undefined) throw refusal(`the scratch server cannot ${task}: ${fatalError}`);
     if (hasExited) throw refusal(`the scratch server exited before it could ${task}; check its free memory`);
     await wait(POLL_MS, timers, signal);
   } while (clock.now() < deadline);

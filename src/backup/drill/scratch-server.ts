@@ -8,7 +8,7 @@ export type ServerProgram = { readonly product: "vault" | "openbao"; readonly ve
 export type Observations = {
   readonly hasExited: boolean;
   /** Why the server cannot start, restore or become active. Waiting longer will not help. */
-  readonly trouble: string | undefined;
+  readonly error: string | undefined;
   /** The `host:port` of servers that it tried to reach and was refused. */
   readonly refused: readonly string[];
   readonly failedRevocations: number;

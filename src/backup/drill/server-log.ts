@@ -7,7 +7,7 @@ import type { Observations, SettingNames } from "./scratch-server.ts";
 
 export type ServerLog = {
   readonly read: (line: string) => void;
-  /** Forgets the trouble of the process that has ended. */
+  /** Clears the error of the process that has exited. */
   readonly restart: () => void;
   readonly observe: () => Omit<Observations, "hasExited" | "refused" | "isDiskFull">;
 };
@@ -29,7 +29,7 @@ const MOST_QUOTED = 400;
  */
 export function createServerLog(secrets: readonly Secret[], names: SettingNames, logger: Logger): ServerLog {
   const brokenMounts = new Set<string>();
-  let trouble: string | undefined;
+  let fatalError: string | undefined;
   let unsealFailures = 0;
   let failedRevocations = 0;
   let cannotAudit = false;
@@ -44,11 +44,11 @@ export function createServerLog(secrets: readonly Secret[], names: SettingNames,
       logger.debug("the drill's copy failed to revoke a lease");
     } else if (message.startsWith("failed to unseal core")) {
       unsealFailures += 1;
-      if (unsealFailures >= MOST_UNSEAL_FAILURES) trouble ??= `its seal says ${quote(error)}; ${sealAdvice(names)}`;
+      if (unsealFailures >= MOST_UNSEAL_FAILURES) fatalError ??= `its seal says ${quote(error)}; ${sealAdvice(names)}`;
     } else if (message.startsWith("post-unseal setup failed")) {
-      trouble ??= `it says ${quote(error.split(":")[0] ?? "")}; ${setupAdvice(error, names)}`;
+      fatalError ??= `it says ${quote(error.split(":")[0] ?? "")}; ${setupAdvice(error, names)}`;
     } else if (message.startsWith("error while restoring raft snapshot")) {
-      trouble ??= `it could not write the data; check the free space in ${names.space}`;
+      fatalError ??= `it could not write the data; check the free space in ${names.space}`;
     } else if (/^failed to audit (?:request|response)/u.test(message)) {
       cannotAudit = true;
     } else if (/^failed to create (?:mount|credential) entry/u.test(message)) {
@@ -71,10 +71,10 @@ export function createServerLog(secrets: readonly Secret[], names: SettingNames,
       else if (!hasStarted) readText(line);
     },
     restart: () => {
-      [trouble, startError, unsealFailures, hasStarted] = [undefined, undefined, 0, false];
+      [fatalError, startError, unsealFailures, hasStarted] = [undefined, undefined, 0, false];
     },
     observe: () => ({
-      trouble: startError === undefined ? trouble : `it says ${quote(startError)}; ${adviceFor(startError, names)}`,
+      error: startError === undefined ? fatalError : `it says ${quote(startError)}; ${adviceFor(startError, names)}`,
       failedRevocations,
       brokenMounts: [...brokenMounts],
       cannotAudit,

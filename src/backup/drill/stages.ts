@@ -172,9 +172,9 @@ async function compare({ source, server, readCopy, signal }: Drill, findings: Fi
 }
 
 function nothingReadable(server: ScratchServer, { reason, message }: Failure): Error {
-  const { cannotAudit, trouble } = server.observe();
+  const { cannotAudit, error } = server.observe();
   const { auditDirectories } = server.names;
-  if (trouble !== undefined) return refusal(`nothing can be read from the copy: ${trouble}`);
+  if (error !== undefined) return refusal(`nothing can be read from the copy: ${error}`);
   if (cannotAudit)
     return refusal(
       "the copy is unsealed but answers no request, because none of its audit devices can write in isolation; " +

@@ -88,17 +88,17 @@ async function follow({ api, io, known, listener }: Following, signal: AbortSign
   const renewAll = async (): Promise<void> => {
     for (const runId of known.keys()) if (await renew(api, known, runId)) listener(runId);
   };
-  let trouble: string | undefined;
+  let lastError: string | undefined;
   while (!signal.aborted) {
     await wait(POLL_MS, systemTimers, signal);
     try {
       if (!signal.aborted) await renewAll();
-      if (trouble !== undefined && !signal.aborted) io.err("  the server answers again");
-      trouble = undefined;
+      if (lastError !== undefined && !signal.aborted) io.err("  the server answers again");
+      lastError = undefined;
     } catch (error) {
       const { message } = toFailure(error);
-      if (message !== trouble) io.err(`  ! ${message}; the run may have moved on, and this terminal keeps asking`);
-      trouble = message;
+      if (message !== lastError) io.err(`  ! ${message}; the run may have moved on, and this terminal keeps asking`);
+      lastError = message;
     }
   }
 }

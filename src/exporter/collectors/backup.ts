@@ -149,7 +149,7 @@ const UNVERIFIED = gauge(
   [...LABELS, "reason"],
 );
 
-const REPORTED_TROUBLE = gauge(
+const REPORTED_ERROR = gauge(
   "sealwatch_backup_reported_trouble",
   "1 if a `cronJob` or `snapshotAuto` says that it makes no backups now, by reason: failed (its last attempt), suspended. No sample for a destination that holds files, nor while the report cannot be read.",
   [...LABELS, "reason"],
@@ -169,7 +169,7 @@ export function createBackupCollector(watches: readonly BackupWatch[]): Collecto
       ...MEASURES.map(({ read: _read, ...declared }) => declared),
       IGNORED,
       UNVERIFIED,
-      REPORTED_TROUBLE,
+      REPORTED_ERROR,
       ...VERIFICATION_FAMILIES,
       ...DRILL_FAMILIES,
     ],
@@ -191,7 +191,7 @@ export function createBackupCollector(watches: readonly BackupWatch[]): Collecto
         ...MEASURES.map((each) => familyOf(each, own)),
         ignoredFamily(own),
         unverifiedFamily(own),
-        reportedTroubleFamily(own),
+        reportedErrorFamily(own),
         ...verifications,
         ...drillFamilies(own),
       ];
@@ -227,7 +227,7 @@ function unverifiedFamily(watches: readonly BackupWatch[]): Family {
   return withSamples(UNVERIFIED, samples);
 }
 
-function reportedTroubleFamily(watches: readonly BackupWatch[]): Family {
+function reportedErrorFamily(watches: readonly BackupWatch[]): Family {
   const samples = watches.flatMap(({ destination, state }) => {
     const report = state().listing?.report;
     if (report === undefined) return [];
@@ -236,5 +236,5 @@ function reportedTroubleFamily(watches: readonly BackupWatch[]): Family {
       value: Number(report.trouble?.reason === reason),
     }));
   });
-  return withSamples(REPORTED_TROUBLE, samples);
+  return withSamples(REPORTED_ERROR, samples);
 }

@@ -25,7 +25,7 @@ type Facts = {
   readonly impact: Impact;
 };
 
-/** A trouble begins before its alert fires, and the cluster may need a moment after the run. */
+/** An incident begins before its alert fires, and the cluster may need a moment after the run. */
 export function windowOf(run: OpenRun | FinishedRun, alertAt: Timestamp | undefined, now: Timestamp): Window {
   const end = run.status === "finished" ? run.finishedAt : now;
   return { from: Math.min(run.startedAt, alertAt ?? run.startedAt) - 15 * 60_000, to: Math.min(now, end + 5 * 60_000) };

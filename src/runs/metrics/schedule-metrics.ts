@@ -8,7 +8,7 @@ export type ScheduleState = {
   readonly record: ScheduleRecord | undefined;
   readonly nextAt: Timestamp | undefined;
   /** Why its runbook cannot be started with its inputs. */
-  readonly trouble: string | undefined;
+  readonly error: string | undefined;
 };
 
 export const SCHEDULE_FAMILIES = {

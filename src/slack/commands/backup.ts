@@ -3,7 +3,7 @@ import type { Timestamp } from "../../lib/clock.ts";
 import { formatDuration } from "../../lib/duration.ts";
 import { context, say, type Content } from "../render/content.ts";
 import { code, line, time } from "../render/mrkdwn.ts";
-import { isTroubled, worstFirst } from "../insight.ts";
+import { isBackupJobFailing, worstFirst } from "../insight.ts";
 import { clustersNamed, fitLines, webPage, type Subcommand } from "./subcommand.ts";
 const SIGNS: Readonly<Record<BackupFacts["state"], string>> = {
   missing: ":red_circle: *none*",
@@ -11,7 +11,7 @@ const SIGNS: Readonly<Record<BackupFacts["state"], string>> = {
   unknown: ":grey_question: not known",
   fresh: ":large_green_circle: fresh",
 };
-const FRESH_BUT_TROUBLED = ":warning: fresh so far";
+const FRESH_BUT_FAILING = ":warning: fresh so far";
 const BUDGET = 7000;
 
 export const backup: Subcommand = {
@@ -51,7 +51,7 @@ function render(found: readonly BackupFacts[], { without, now, page }: Shown): C
 
 function backupLine(facts: BackupFacts, now: Timestamp): string {
   const { cluster, name, newest, maxAgeMs, state, why, verified, broken, ignored, report, at } = facts;
-  const sign = state === "fresh" && isTroubled(facts) ? FRESH_BUT_TROUBLED : SIGNS[state];
+  const sign = state === "fresh" && isBackupJobFailing(facts) ? FRESH_BUT_FAILING : SIGNS[state];
   const what = `${sign}  ${code(cluster, 80)} ${code(name, 80)}`;
   const size = newest?.bytes === undefined ? "only reported, no file was seen" : formatSize(newest.bytes);
   const found = newest === undefined ? "" : `: ${formatAge(now - newest.at)} (${time(newest.at)}), ${size}`;

@@ -16,7 +16,7 @@ import { formatModePrefix, stepTitle } from "../render/run-status.ts";
 import { headerLine } from "../render/runbook-text.ts";
 import { startRow } from "../render/start-button.ts";
 import { ACTIONS, writeValue } from "../ids.ts";
-import { isTroubled, worstFirst, type DrillFacts } from "../insight.ts";
+import { isBackupJobFailing, worstFirst, type DrillFacts } from "../insight.ts";
 import { couldApprove, couldMoveOn, type HomeState, type WaitingRun } from "./home-state.ts";
 
 type HomePage = {
@@ -191,16 +191,16 @@ const SIGNS: Readonly<Record<BackupFacts["state"], string>> = {
 function backupLines(backups: readonly BackupFacts[]): readonly string[] {
   return worstFirst(backups).map((backup) => {
     const { state, cluster, name, report } = backup;
-    const sign = SIGNS[state === "fresh" && isTroubled(backup) ? "stale" : state];
+    const sign = SIGNS[state === "fresh" && isBackupJobFailing(backup) ? "stale" : state];
     return `${sign} ${bold(cluster)} ${code(name)} ${report === undefined ? describeBackup(backup) : describeReport(backup)}`;
   });
 }
 
 function describeReport({ state, newest, maxAgeMs, report }: BackupFacts): string {
-  const trouble = report?.trouble === undefined ? "" : `; ${line(report.trouble, 400)}`;
-  if (state === "unknown") return `its last success is not known${trouble}`;
-  if (newest === undefined) return `reports no success yet${trouble}`;
-  return `reports a success at ${time(newest.at)}${describeAgeLimit(state, maxAgeMs)}${trouble}`;
+  const error = report?.trouble === undefined ? "" : `; ${line(report.trouble, 400)}`;
+  if (state === "unknown") return `its last success is not known${error}`;
+  if (newest === undefined) return `reports no success yet${error}`;
+  return `reports a success at ${time(newest.at)}${describeAgeLimit(state, maxAgeMs)}${error}`;
 }
 
 function describeAgeLimit(state: BackupFacts["state"], maxAgeMs: number | undefined): string {

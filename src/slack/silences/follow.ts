@@ -32,7 +32,7 @@ type Following = { readonly isSender: () => Promise<boolean>; readonly delay: De
 /** Alertmanager announces neither a silence nor its expiry, so the sending replica polls, until the signal aborts. */
 export async function followSilences(bot: SilencingBot, { isSender, delay, signal }: Following): Promise<void> {
   const { silencer, logger } = bot;
-  let trouble: string | undefined;
+  let lastError: string | undefined;
   let before: readonly AlertGroup[] = [];
   const refresh = async (): Promise<void> => {
     const listed = await silencer.list().catch(async (error: unknown) => {
@@ -44,11 +44,11 @@ export async function followSilences(bot: SilencingBot, { isSender, delay, signa
   while (!signal.aborted) {
     try {
       if ((await isSender()) && !signal.aborted) await inSilenceTurn(bot, refresh);
-      trouble = undefined;
+      lastError = undefined;
     } catch (error) {
       const { message } = toFailure(error);
-      if (message !== trouble && !signal.aborted) logger.warn("cannot follow the silences", { why: message });
-      trouble = message;
+      if (message !== lastError && !signal.aborted) logger.warn("cannot follow the silences", { why: message });
+      lastError = message;
     }
     await delay(silencer.refreshMs, signal);
   }

@@ -107,15 +107,15 @@ export type HeldNodes = Pick<NodeDiscovery, "nodes" | "status"> & {
 export function createHeldNodes({ clock, logger }: { readonly clock: Clock; readonly logger: Logger }): HeldNodes {
   let held: readonly DiscoveredNode[] = [];
   let lastSuccessAt: Timestamp | undefined;
-  let trouble: string | undefined;
+  let lastError: string | undefined;
   let loggedWhyNone: string | undefined;
   return {
     nodes: () => held,
-    status: () => ({ stale: trouble !== undefined || lastSuccessAt === undefined, lastSuccessAt }),
+    status: () => ({ stale: lastError !== undefined || lastSuccessAt === undefined, lastSuccessAt }),
     found: (nodes, whyNone) => {
       lastSuccessAt = clock.now();
-      if (trouble !== undefined) logger.info("node discovery works again");
-      trouble = undefined;
+      if (lastError !== undefined) logger.info("node discovery works again");
+      lastError = undefined;
       const why = nodes.every(({ missing }) => missing !== undefined) ? whyNone : undefined;
       if (why !== undefined && why !== loggedWhyNone) logger.warn("no node was found", { why });
       loggedWhyNone = why;
@@ -126,8 +126,8 @@ export function createHeldNodes({ clock, logger }: { readonly clock: Clock; read
     },
     failed: ({ message }) => {
       // The same failure is logged once, and not at every retry.
-      if (message !== trouble) logger.warn("cannot discover nodes, keeping the known ones", { why: message });
-      trouble = message;
+      if (message !== lastError) logger.warn("cannot discover nodes, keeping the known ones", { why: message });
+      lastError = message;
     },
   };
 }

@@ -103,7 +103,7 @@ function nodeAt(pod: string, host: string, addressing: PodAddressing): Discovere
 function missingNode(name: string, pod: Pod | undefined, addressing: PodAddressing): DiscoveredNode {
   const { namespace } = addressing;
   const host = dnsNameOf(name, addressing);
-  const trouble = pod?.hasEnded === true ? "has ended" : "has no IP address";
+  const reason = pod?.hasEnded === true ? "has ended" : "has no IP address";
   const explanation =
     pod === undefined
       ? {
@@ -112,7 +112,7 @@ function missingNode(name: string, pod: Pod | undefined, addressing: PodAddressi
             "check its StatefulSet's replicas and events and discovery.labelSelector, or set expectedNodes if the cluster has shrunk",
         }
       : {
-          why: `the pod ${name} in namespace ${namespace} ${trouble}`,
+          why: `the pod ${name} in namespace ${namespace} ${reason}`,
           advice: `see why with kubectl -n ${namespace} describe pod ${name}`,
           hasPod: true as const,
         };

@@ -244,7 +244,7 @@ function renewToken(held: HeldToken, issued: IssuedToken, now: Timestamp, random
   return { ...renewed, fullTtlMs: held.fullTtlMs, renewable: issued.renewable && !capped };
 }
 
-/** Spaces out logins: a cluster in trouble must not get a storm of them. */
+/** Spaces out logins: a struggling cluster must not get a storm of them. */
 type LoginBackoff = {
   readonly notBefore: (now: Timestamp) => Timestamp;
   readonly begin: (now: Timestamp) => void;

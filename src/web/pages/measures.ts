@@ -49,8 +49,8 @@ const STATES = {
 
 function backupRow(backup: BackupFacts, { now, mayRead }: Reader): Html {
   const { name, state, newest, why, verified, broken, drill, report } = backup;
-  const isTroubled = report?.trouble !== undefined || broken?.isUnfinished === false;
-  const [tone, label] = state === "fresh" && isTroubled ? ["warn", "fresh so far"] : STATES[state];
+  const isJobFailing = report?.trouble !== undefined || broken?.isUnfinished === false;
+  const [tone, label] = state === "fresh" && isJobFailing ? ["warn", "fresh so far"] : STATES[state];
   const notes = [why, verified, broken?.text, report?.trouble].filter((note) => note !== undefined);
   return html`<li><div class="row"><b>${name}</b><span class="chip ${tone}">${label}</span>${drill?.isTrouble === true && html`<span class="chip warn">drill</span>`}
       <span class="grow soft">${newest !== undefined && `newest ${distance(newest.at, now)}`}</span></div>

@@ -18,18 +18,18 @@ type IndexContent = {
   readonly files?: RunbookFiles | undefined;
   readonly leftOut: readonly LeftOut[];
   /** One sentence for each part of sealwatch that does not work. */
-  readonly troubles: readonly string[];
+  readonly errors: readonly string[];
 };
 
 /** For a wall display and for the on-call person's first glance, so unhealthy clusters come first. */
 export function indexPage(content: IndexContent, reader: Reader): Page {
-  const { alerts, open, finished, runbooks, files, leftOut, troubles } = content;
+  const { alerts, open, finished, runbooks, files, leftOut, errors } = content;
   const clusters = content.clusters.toSorted((left, right) => Number(left.view.serves) - Number(right.view.serves));
   const unwell = clusters.filter(({ view }) => !view.serves).map(({ view }) => `${view.condition}: ${view.cluster}`);
   const own = reader.mayRead
-    ? html`${troubles.length > 0 && troubleSection(troubles)}${leftOut.map(leftOutSection)}`
-    : troubles.length + leftOut.length > 0 &&
-      troubleSection(["A part of it does not work, so this page may be incomplete."]);
+    ? html`${errors.length > 0 && errorSection(errors)}${leftOut.map(leftOutSection)}`
+    : errors.length + leftOut.length > 0 &&
+      errorSection(["A part of it does not work, so this page may be incomplete."]);
   const body = html`<h1>Overview</h1>
     ${own}
     <div class="wall">${alertSection(alerts, reader)}${runSection("Open runs", open, reader)}</div>
@@ -70,8 +70,8 @@ function alertRow(alert: FiringAlert, { now, mayRead }: Reader): Html {
     ${mayRead && summary !== undefined && html`<div class="soft">${inline(summary)}</div>`}</li>`;
 }
 
-function troubleSection(troubles: readonly string[]): Html {
-  return html`<section class="alarm"><h2>sealwatch itself</h2><ul>${troubles.map((trouble) => html`<li>${trouble}</li>`)}</ul></section>`;
+function errorSection(errors: readonly string[]): Html {
+  return html`<section class="alarm"><h2>sealwatch itself</h2><ul>${errors.map((error) => html`<li>${error}</li>`)}</ul></section>`;
 }
 
 function leftOutSection({ part, cluster, findings }: LeftOut): Html {

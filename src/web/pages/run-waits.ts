@@ -36,12 +36,12 @@ export function waitPanels(run: OpenRun, offer: Offer & Surroundings, said: Said
   const view = viewRun(run);
   const phase = view.state === "waiting" ? run.phase : undefined;
   const { blocker } = offer;
-  const isTrouble = ["stuck", "unknown", "held"].includes(phase?.name ?? "");
+  const needsAttention = ["stuck", "unknown", "held"].includes(phase?.name ?? "");
   return html`${blocker === undefined ? view.lockHeldBy && lockPanel(view.lockHeldBy, offer.now) : blockerPanel(blocker, offer)}
     ${phase?.name === "gate" && gatePanel(run, phase.gate, offer)}
     ${phase?.name === "asking" && questionPanel(run, phase, said, offer)}
     ${phase?.name === "manual" && manualPanel(run, phase, said, offer)}
-    ${isTrouble && html`<section class="call"><h2>${inline(nextOf(run).action)}</h2>${prose(said(view.stateText))}</section>`}
+    ${needsAttention && html`<section class="call"><h2>${inline(nextOf(run).action)}</h2>${prose(said(view.stateText))}</section>`}
     ${changeForm(run, offer)}
     <details id="help" class="choice"><summary id="help-summary">Not working?</summary>${helpOf(run).map(({ title, text }) => html`<p><b>${title}</b></p>${prose(text)}`)}</details>
     ${choicePanel(run, offer)}`;

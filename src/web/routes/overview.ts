@@ -18,7 +18,7 @@ export function showOverview(web: Web): RequestHandler {
       readRuns(false, MAX_FINISHED),
     ]);
     const runbooks = [...web.catalog().values()];
-    const wrong = { files: web.files, leftOut: web.leftOut?.() ?? [], troubles: web.troubles?.() ?? [] };
+    const wrong = { files: web.files, leftOut: web.leftOut?.() ?? [], errors: web.errors?.() ?? [] };
     const reader = { now: web.clock.now(), mayRead: visitorOf(response).mayRead };
     sendPage(response, indexPage({ ...wrong, clusters, alerts, open, finished, runbooks }, reader));
   };

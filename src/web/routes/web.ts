@@ -20,7 +20,7 @@ export type WebOptions = Sources & {
   /** Invalid parts of the configuration that were left out; default: none. */
   readonly leftOut?: () => readonly LeftOut[];
   /** One sentence for each part of sealwatch that does not work; default: none. */
-  readonly troubles?: () => readonly string[];
+  readonly errors?: () => readonly string[];
   readonly logger?: Logger;
 };
 

@@ -48,7 +48,7 @@ async function expectOneSnapshot(storage: BackupStorage): Promise<void> {
   ]);
 }
 
-describe("snapshots in trouble", () => {
+describe("snapshots under faults", () => {
   describeOnBoth(["vault", "openbao", "moto"], "a snapshot of 20 MiB", (product) => {
     let fixture: SnapshotFixture;
     let moto: RunningMoto;
@@ -286,7 +286,7 @@ describe("snapshots in trouble", () => {
     },
   );
 
-  describeOnBoth(["vault", "openbao"], "a cluster in trouble", (product) => {
+  describeOnBoth(["vault", "openbao"], "a cluster with a fault", (product) => {
     it("gives no backup while its key service is away", async () => {
       await using kms = await startFixture({ product, nodes: 1 });
       await using fixture = await startFixture({ product, nodes: 1, seal: { type: "transit", from: kms.cluster } });

@@ -72,12 +72,12 @@ describe("the newest backup", () => {
     });
   });
 
-  it("may be a reported success, which is marked, and a job's trouble is told", async () => {
-    const trouble = { reason: "failed", text: "its last attempt failed" } as const;
+  it("may be a reported success, which is marked, and a job's error is included", async () => {
+    const error = { reason: "failed", text: "its last attempt failed" } as const;
     const { age } = opened(
       destination("nas", listing(1000)),
       destination("job", listingOfReport({ lastSuccess: 2000 })),
-      destination("auto", listingOfReport({ lastSuccess: "unknown", trouble })),
+      destination("auto", listingOfReport({ lastSuccess: "unknown", trouble: error })),
     );
     expect(await age.newest("prod", { signal: NEVER })).toEqual({
       found: { destination: "job", at: 2000, isReported: true },

@@ -51,7 +51,7 @@ describe("vault.host", () => {
     expect(words).toEqual(["vault-0: disk 71.3 % of /vault, memory 50 %, CPU 30 %, waiting for the disk 10 %"]);
   });
 
-  it("calls one machine alone in its trouble only when no other comes near the limits", async () => {
+  it("singles out one machine only when no other is near the limits", async () => {
     const diskOf = async (disks: readonly number[]) => {
       const fake = createFakeCluster(["active", "standby", "standby"]);
       const nodes = fake.cluster.nodes.map((node, index) => ({

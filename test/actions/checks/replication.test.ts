@@ -22,8 +22,8 @@ describe("vault.replication, with the documented responses of Vault Enterprise",
 
   it.each([{ state: "idle" }, { corrupted_merkle_tree: true }])(
     "does not call a connected secondary with %j healthy",
-    async (trouble) => {
-      expect(await read({ ...replicationOf("secondary"), ...trouble })).toMatchObject({
+    async (fault) => {
+      expect(await read({ ...replicationOf("secondary"), ...fault })).toMatchObject({
         connected: true,
         healthy: false,
       });

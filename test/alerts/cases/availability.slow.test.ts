@@ -1,7 +1,7 @@
 import { standbysOf } from "../../runbooks/drills/seen.ts";
 import { describeWith } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
-import { restart } from "../../troubles/operator.ts";
+import { restart } from "../../incidents/operator.ts";
 import { runTestCases } from "./run-test-cases.ts";
 import type { AlertTestCase } from "./test-case.ts";
 

@@ -4,8 +4,8 @@ import { copyFile, mkdir, readdir, readFile, truncate, utimes, writeFile } from 
 import { join } from "node:path";
 import { withFlippedBit } from "../../backup/make-snapshot.ts";
 import { describeWith } from "../../support/real.ts";
-import { saveSnapshot, write } from "../../troubles/operator.ts";
-import { FIRST_BACKUP } from "../../troubles/troubled-world.ts";
+import { saveSnapshot, write } from "../../incidents/operator.ts";
+import { FIRST_BACKUP } from "../../incidents/incident-fixture.ts";
 import { runTestCases } from "./run-test-cases.ts";
 import type { AlertTestCase, Setup } from "./test-case.ts";
 
@@ -132,7 +132,7 @@ const TWO_DESTINATIONS: Setup = {
 
 for (const product of ["openbao", "vault"] as const)
   describeWith([product, "prometheus", "alertmanager"], `alerts of backups, on ${product}`, () => {
-    // An alert has one record for each product, so its causes are shared out. The troubles have Broken on OpenBao.
+    // An alert has one record for each product, so its causes are shared out. The incident tests cover Broken on OpenBao.
     runTestCases(product, product === "vault" ? [...TEST_CASES, ENCRYPTED, FLIPPED] : TEST_CASES, {
       cluster: { nodes: 1 },
     });

@@ -3,9 +3,9 @@ import { standbysOf } from "../../runbooks/drills/seen.ts";
 import { describeWith } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
 import { slowDownDisk } from "../../support/slow-disk.ts";
-import { editConfig, joinAnew, repeat, restart, write } from "../../troubles/operator.ts";
-import { waitForSeries } from "../../troubles/surfaces.ts";
-import { USUAL_SCRAPE_MS } from "../../troubles/troubled-world.ts";
+import { editConfig, joinAnew, repeat, restart, write } from "../../incidents/operator.ts";
+import { waitForSeries } from "../../incidents/surfaces.ts";
+import { USUAL_SCRAPE_MS } from "../../incidents/incident-fixture.ts";
 import { runTestCases } from "./run-test-cases.ts";
 import type { Heal, AlertTestCase, AlertTestEnvironment } from "./test-case.ts";
 

@@ -11,7 +11,7 @@ import { configFile } from "../../../src/demo/openbao/server-node.ts";
 import { standbysOf } from "../../runbooks/drills/seen.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { describeWith } from "../../support/real.ts";
-import { editConfig, openssl, reload, restart, write } from "../../troubles/operator.ts";
+import { editConfig, openssl, reload, restart, write } from "../../incidents/operator.ts";
 import { createDatedAuthority } from "../../vault/dated-authority.ts";
 import { runTestCases } from "./run-test-cases.ts";
 import type { Heal, AlertTestCase } from "./test-case.ts";

@@ -7,8 +7,8 @@ import { standbysOf } from "../../runbooks/drills/seen.ts";
 import { startHaproxy } from "../../support/haproxy.ts";
 import { describeWith } from "../../support/real.ts";
 import { SHARED_STORAGES, type SharedStorage } from "../../support/shared-storage.ts";
-import { editConfig, restart } from "../../troubles/operator.ts";
-import { waitForSeries } from "../../troubles/surfaces.ts";
+import { editConfig, restart } from "../../incidents/operator.ts";
+import { waitForSeries } from "../../incidents/surfaces.ts";
 import { runTestCases } from "./run-test-cases.ts";
 import type { AlertTestCase } from "./test-case.ts";
 

@@ -1,7 +1,7 @@
 import { addCanary, addToken, CANARY_POLICY, mountPki, reconfigure } from "../../diagnosis/clients/real-clients.ts";
 import { findBinary, requireBinary } from "../../support/binaries.ts";
 import { describeOnBoth, describeWith } from "../../support/real.ts";
-import { write } from "../../troubles/operator.ts";
+import { write } from "../../incidents/operator.ts";
 import { runTestCases } from "./run-test-cases.ts";
 
 function pkiTestCase(alert, how, settings, cure) {

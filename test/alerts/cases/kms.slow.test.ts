@@ -7,7 +7,7 @@ import { openBaoForTest } from "../../support/openbao.ts";
 import { describeWith } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
-import { restart, write } from "../../troubles/operator.ts";
+import { restart, write } from "../../incidents/operator.ts";
 import { runTestCases } from "./run-test-cases.ts";
 import type { MakeSetup, AlertTestCase } from "./test-case.ts";
 

@@ -6,10 +6,10 @@ import { waitFor } from "../../../src/demo/wait-for.ts";
 import { standbysOf } from "../../runbooks/drills/seen.ts";
 import { describeWith } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
-import { startApplication } from "../../troubles/application.ts";
-import { blockTakeovers } from "../../troubles/audit-pipes.ts";
-import { leaveStandbysWithoutKey, nodesWithoutKey } from "../../troubles/cut-rotation.ts";
-import { editConfig, joinAnew, reload, restart, write } from "../../troubles/operator.ts";
+import { startApplication } from "../../incidents/application.ts";
+import { blockTakeovers } from "../../incidents/audit-pipes.ts";
+import { leaveStandbysWithoutKey, nodesWithoutKey } from "../../incidents/cut-rotation.ts";
+import { editConfig, joinAnew, reload, restart, write } from "../../incidents/operator.ts";
 import { runTestCases } from "./run-test-cases.ts";
 import type { Heal, AlertTestCase, AlertTestEnvironment } from "./test-case.ts";
 

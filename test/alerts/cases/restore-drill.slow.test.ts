@@ -7,8 +7,8 @@ import { keyHolders } from "../../backup/drill/drill-source.ts";
 import { captureIo } from "../../cli/captured-io.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { describeWith } from "../../support/real.ts";
-import { saveSnapshot } from "../../troubles/operator.ts";
-import { FIRST_BACKUP } from "../../troubles/troubled-world.ts";
+import { saveSnapshot } from "../../incidents/operator.ts";
+import { FIRST_BACKUP } from "../../incidents/incident-fixture.ts";
 import { runTestCases } from "./run-test-cases.ts";
 import type { AlertTestCase, Setup, AlertTestEnvironment } from "./test-case.ts";
 

@@ -4,9 +4,9 @@ import { waitFor } from "../../../src/demo/wait-for.ts";
 import type { PrometheusAlert } from "../../support/prometheus.ts";
 import { PRODUCTS } from "../../support/real.ts";
 import { holds } from "../../support/slack-hands.ts";
-import { openAndRead, waitForSeries } from "../../troubles/surfaces.ts";
+import { openAndRead, waitForSeries } from "../../incidents/surfaces.ts";
 import { TEST_CASE_SPEED } from "../../support/rules.ts";
-import { startTroubledWorld, type TroubledWorld } from "../../troubles/troubled-world.ts";
+import { startIncidentFixture, type IncidentFixture } from "../../incidents/incident-fixture.ts";
 import type { MakeSetup, AlertTestCase, Setup } from "./test-case.ts";
 
 const PATIENCE_MS = 300_000;
@@ -20,7 +20,7 @@ export function runTestCases(
   setup: Setup | MakeSetup = {},
 ): void {
   describe(`the real stack with ${PRODUCTS[product]} sees`, () => {
-    let fixture: TroubledWorld | undefined;
+    let fixture: IncidentFixture | undefined;
     const end = async (): Promise<void> => {
       const ending = fixture;
       fixture = undefined;
@@ -43,24 +43,24 @@ export function runTestCases(
   });
 }
 
-async function startFixture(product: ServerProduct, setup: Setup | MakeSetup): Promise<TroubledWorld> {
+async function startFixture(product: ServerProduct, setup: Setup | MakeSetup): Promise<IncidentFixture> {
   await using resources = new AsyncDisposableStack();
   const { cluster, ...options } = typeof setup === "function" ? await setup((held) => resources.use(held)) : setup;
   const fixture = resources.use(
-    await startTroubledWorld({ product, nodes: 3, tls: false, ...cluster }, { speed: TEST_CASE_SPEED }, options),
+    await startIncidentFixture({ product, nodes: 3, tls: false, ...cluster }, { speed: TEST_CASE_SPEED }, options),
   );
   const held = resources.move();
   return { ...fixture, [Symbol.asyncDispose]: async () => await held.disposeAsync() };
 }
 
-async function play(fixture: TroubledWorld, testCase: AlertTestCase): Promise<void> {
+async function play(fixture: IncidentFixture, testCase: AlertTestCase): Promise<void> {
   const { alert, thresholds = {}, for: wait } = testCase;
   await fixture.tune({
     speed: TEST_CASE_SPEED,
     thresholds,
     alerts: wait === undefined ? {} : { [alert]: { for: wait } },
   });
-  const watch = async (): Promise<TroubledWorld["prometheus"]> => {
+  const watch = async (): Promise<IncidentFixture["prometheus"]> => {
     await seeQuiet(fixture, testCase);
     return fixture.prometheus;
   };
@@ -78,12 +78,12 @@ async function play(fixture: TroubledWorld, testCase: AlertTestCase): Promise<vo
   await heal();
   await fixture.prometheus.waitForAlert(alert, "inactive", testCase.patienceMs ?? PATIENCE_MS);
   await seeEnd();
-  // Only now, because the trouble may have been that sealwatch was down.
+  // Only now, because the incident may have been that sealwatch was down.
   expect(await statusOf(fired.annotations["runbook_url"])).toBe(200);
 }
 
 /** Three scrapes in a row, so that the rule has seen the healthy cluster, and its rates have their samples. */
-async function seeQuiet(fixture: TroubledWorld, { alert, patienceMs = PATIENCE_MS }: AlertTestCase): Promise<void> {
+async function seeQuiet(fixture: IncidentFixture, { alert, patienceMs = PATIENCE_MS }: AlertTestCase): Promise<void> {
   const { prometheus } = fixture;
   await fixture.beginScrapes();
   await waitForSeries(prometheus, "sealwatch_cluster_active_nodes == 1");
@@ -97,7 +97,7 @@ async function seeQuiet(fixture: TroubledWorld, { alert, patienceMs = PATIENCE_M
   await waitFor(`${alert} quiet before it is provoked`, isQuiet, { timeoutMs: patienceMs, everyMs: 500 });
 }
 
-async function seeFiring({ prometheus }: TroubledWorld, testCase: AlertTestCase): Promise<PrometheusAlert> {
+async function seeFiring({ prometheus }: IncidentFixture, testCase: AlertTestCase): Promise<PrometheusAlert> {
   const find = async (): Promise<PrometheusAlert> => {
     const alerts = await prometheus.alerts();
     const found = alerts.find(({ labels, state }) => labels["alertname"] === testCase.alert && state === "firing");
@@ -113,7 +113,11 @@ async function seeFiring({ prometheus }: TroubledWorld, testCase: AlertTestCase)
 /** Waits until the end of the alert has arrived where its beginning did. */
 type SeeEnd = () => Promise<unknown>;
 
-async function seeCard(fixture: TroubledWorld, testCase: AlertTestCase, { labels }: PrometheusAlert): Promise<SeeEnd> {
+async function seeCard(
+  fixture: IncidentFixture,
+  testCase: AlertTestCase,
+  { labels }: PrometheusAlert,
+): Promise<SeeEnd> {
   const { vault_node: node } = labels;
   const { alert, inputs = node === undefined ? {} : { node } } = testCase;
   const title = `"text":"${alert}"`;
@@ -129,7 +133,7 @@ async function seeCard(fixture: TroubledWorld, testCase: AlertTestCase, { labels
   return async () => await cardThat("Resolved", card.ts);
 }
 
-async function seePaged(fixture: TroubledWorld, { alert }: AlertTestCase, from: number): Promise<SeeEnd> {
+async function seePaged(fixture: IncidentFixture, { alert }: AlertTestCase, from: number): Promise<SeeEnd> {
   const lastThat = async (wanted: string) =>
     await arrival(fixture, alert, `${alert} ${wanted} at a receiver`, () => {
       const last = fixture.alertmanager
@@ -143,7 +147,12 @@ async function seePaged(fixture: TroubledWorld, { alert }: AlertTestCase, from: 
 }
 
 /** Waits for what Alertmanager sends. The error lists its alerts, because the usual cause is an inhibition. */
-async function arrival<T>(fixture: TroubledWorld, alert: string, what: string, find: () => T | undefined): Promise<T> {
+async function arrival<T>(
+  fixture: IncidentFixture,
+  alert: string,
+  what: string,
+  find: () => T | undefined,
+): Promise<T> {
   try {
     return await waitFor(what, async () => find(), { timeoutMs: 90_000, everyMs: 200 });
   } catch (error) {

@@ -1,5 +1,5 @@
 import type { TestClusterOptions } from "../../support/openbao.ts";
-import type { TroubledWorld, IncidentFixtureOptions } from "../../troubles/troubled-world.ts";
+import type { IncidentFixture, IncidentFixtureOptions } from "../../incidents/incident-fixture.ts";
 
 /**
  * A test case provokes one alert on the real stack, and resolves it. `availability.slow.test.ts` has examples.
@@ -26,18 +26,18 @@ export type AlertTestCase = {
   readonly inputs?: Readonly<Record<string, string>>;
   /** How long firing, and then resolving, may take. Default five minutes. */
   readonly patienceMs?: number;
-  /** Set if `provoke` calls `watch` itself: after its preparations, or never if sealwatch is to meet the trouble at once. */
+  /** Set if `provoke` calls `watch` itself: after its preparations, or never if sealwatch is to meet the incident at once. */
   readonly watchesItself?: boolean;
   readonly provoke: (environment: AlertTestEnvironment) => Promise<Heal>;
 };
 
-/** Ends the trouble. It may do nothing where time alone ends the alert. */
+/** Ends the incident. It may do nothing where time alone resolves the alert. */
 export type Heal = () => unknown;
 
 /** A cluster with two audit devices and a fresh backup in `backups`, and everything around it. */
-export type AlertTestEnvironment = TroubledWorld & {
+export type AlertTestEnvironment = IncidentFixture & {
   /** Waits until the cluster has a leader and the alert is neither pending nor firing. */
-  readonly watch: () => Promise<TroubledWorld["prometheus"]>;
+  readonly watch: () => Promise<IncidentFixture["prometheus"]>;
 };
 
 /** The setup of the test cases: sealwatch's configuration (`config`, `entry`, `addresses`), and the cluster. */
@@ -47,4 +47,4 @@ export type Setup = IncidentFixtureOptions & {
 };
 
 /** Makes a setup that needs servers of its own, such as a KMS; `hold` stops them after the last test case. */
-export type MakeSetup = (hold: TroubledWorld["hold"]) => Promise<Setup>;
+export type MakeSetup = (hold: IncidentFixture["hold"]) => Promise<Setup>;

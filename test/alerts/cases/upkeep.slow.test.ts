@@ -1,7 +1,7 @@
 import { AUDIT_DEVICES } from "../../../src/demo/openbao/server-config.ts";
 import { describeWith } from "../../support/real.ts";
-import { showOldCertificate } from "../../troubles/old-certificate.ts";
-import { reload } from "../../troubles/operator.ts";
+import { showOldCertificate } from "../../incidents/old-certificate.ts";
+import { reload } from "../../incidents/operator.ts";
 import { runTestCases } from "./run-test-cases.ts";
 import type { AlertTestCase } from "./test-case.ts";
 

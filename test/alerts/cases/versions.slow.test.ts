@@ -1,7 +1,7 @@
 import { standbysOf } from "../../runbooks/drills/seen.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { describeWith } from "../../support/real.ts";
-import { restart, rollOut } from "../../troubles/operator.ts";
+import { restart, rollOut } from "../../incidents/operator.ts";
 import { runTestCases } from "./run-test-cases.ts";
 import type { AlertTestCase } from "./test-case.ts";
 

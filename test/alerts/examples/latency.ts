@@ -2,7 +2,7 @@ import type { Example } from "../example.ts";
 
 const LEADER = '{vault_cluster="prod",vault_node="vault-0"}';
 
-/** Ten operations a second, which take 5 ms each, and 600 ms in the trouble. */
+/** Ten operations a second, which take 5 ms each, and 600 ms in the incident. */
 function timer(alert: string, count: string, seconds: string): Example {
   return {
     alert,

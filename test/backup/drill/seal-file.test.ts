@@ -45,8 +45,6 @@ describe("the seal file", () => {
     const log = createServerLog((await read(TRANSIT)).secrets, LOCAL_NAMES, silentLogger);
     log.read("Error configuring seal: https://kms:8200 refuses");
     log.read("* the token canary-token");
-    expect(log.observe().trouble).toContain(
-      '"Error configuring seal: https://kms:8200 refuses * the token <redacted>"',
-    );
+    expect(log.observe().error).toContain('"Error configuring seal: https://kms:8200 refuses * the token <redacted>"');
   });
 });

@@ -5,7 +5,7 @@ import { parse, stringify } from "yaml";
 import { policyText } from "../../../src/cli/subcommands/policy.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { settingsOf } from "../../acceptance/night-fixture.ts";
-import { write } from "../../troubles/operator.ts";
+import { write } from "../../incidents/operator.ts";
 
 export const CANARY_VALUE = "the-value-of-the-canary";
 

@@ -10,7 +10,7 @@ import { clientsContract } from "../../contracts/clients.contract.ts";
 import { startDrill } from "../../runbooks/drills/drill-fixture.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { startRelay } from "../../support/relay.ts";
-import { write } from "../../troubles/operator.ts";
+import { write } from "../../incidents/operator.ts";
 import { addCanary, addToken, CANARY_VALUE, mountPki, reconfigure } from "./real-clients.ts";
 
 describeOnBoth(["vault", "openbao", "openssl"], "what clients depend on", (product) => {

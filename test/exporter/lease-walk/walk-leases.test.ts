@@ -143,7 +143,7 @@ describe("a walk that may cost only so much", () => {
   });
 });
 
-describe("a walk that meets trouble", () => {
+describe("a walk that meets errors", () => {
   it("checks the node's health after every list that is slow, and of fast ones every tenth of a second and at each mount's end", async () => {
     for (const { listMs, asked } of [
       { listMs: 100, asked: 11 },

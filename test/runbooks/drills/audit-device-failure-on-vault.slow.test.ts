@@ -1,6 +1,6 @@
 import { expect, it, jest } from "@jest/globals";
 import { describeWith } from "../../support/real.ts";
-import { startApplication } from "../../troubles/application.ts";
+import { startApplication } from "../../incidents/application.ts";
 import { blockAudit } from "./audit-faults.ts";
 import { answeredBy, approvedBy, carryOut, doneBy } from "./carry-out.ts";
 import { startDrill } from "./drill-fixture.ts";

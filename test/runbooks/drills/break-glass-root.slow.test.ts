@@ -6,7 +6,7 @@ import type { LoadedRun } from "../../../src/runs/runner/ports.ts";
 import { requireBinary } from "../../support/binaries.ts";
 import { describeWith, describeOnBoth } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
-import { editConfig, reload, rollOut, write } from "../../troubles/operator.ts";
+import { editConfig, reload, rollOut, write } from "../../incidents/operator.ts";
 import { answeredBy, carryOut, doneBy, seeRun, type Moment, type Script } from "./carry-out.ts";
 import { startDrill, type DrillFixture } from "./drill-fixture.ts";
 import { commandsOf, openShell } from "./operator-shell.ts";

@@ -7,7 +7,7 @@ import type { Certificate } from "../../../src/demo/openbao/certificates.ts";
 import type { OpenBaoCluster, OpenBaoNode } from "../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { describeOnBoth } from "../../support/real.ts";
-import { showOldCertificate } from "../../troubles/old-certificate.ts";
+import { showOldCertificate } from "../../incidents/old-certificate.ts";
 import { createDatedAuthority } from "../../vault/dated-authority.ts";
 import { carryOut, doneBy, inTurn, type Moment, type StepHandler } from "./carry-out.ts";
 import { startDrill, type DrillFixture } from "./drill-fixture.ts";

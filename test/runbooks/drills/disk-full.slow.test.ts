@@ -9,7 +9,7 @@ import { waitFor } from "../../../src/demo/wait-for.ts";
 import { briefingOf } from "../../../src/runs/engine/briefing.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
-import { reload, write } from "../../troubles/operator.ts";
+import { reload, write } from "../../incidents/operator.ts";
 import { answeredBy, approvedBy, carryOut, doneBy, type Moment, type StepHandler } from "./carry-out.ts";
 import { startDrill } from "./drill-fixture.ts";
 import { commandsOf, openShell } from "./operator-shell.ts";

@@ -6,7 +6,7 @@ import type { OpenBaoCluster } from "../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { renderPolicy } from "../../../src/lib/vault-policy.ts";
 import { describeOnBoth } from "../../support/real.ts";
-import { repeat, write } from "../../troubles/operator.ts";
+import { repeat, write } from "../../incidents/operator.ts";
 import { answeredBy, approvedBy, carryOut } from "./carry-out.ts";
 import { startDrill, type DrillFixture } from "./drill-fixture.ts";
 import { textOf } from "./path-of.ts";

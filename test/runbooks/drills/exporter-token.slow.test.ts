@@ -6,7 +6,7 @@ import { z } from "zod";
 import type { ServerProduct } from "../../../src/demo/openbao/openbao.ts";
 import { waitFor } from "../../../src/demo/wait-for.ts";
 import { describeOnBoth } from "../../support/real.ts";
-import { write } from "../../troubles/operator.ts";
+import { write } from "../../incidents/operator.ts";
 import { answeredBy, carryOut, doneBy, seeRun, type CarriedOut, type Moment, type StepHandler } from "./carry-out.ts";
 import { startDrill, type DrillFixture } from "./drill-fixture.ts";
 import { commandsOf, openShell } from "./operator-shell.ts";

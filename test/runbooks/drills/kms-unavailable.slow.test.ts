@@ -8,7 +8,7 @@ import { requireBinary } from "../../support/binaries.ts";
 import { describeOnBoth, describeWith } from "../../support/real.ts";
 import { temporaryDirectory } from "../../support/temporary-directory.ts";
 import { disableTransitKey, enableTransitKey } from "../../support/transit-key.ts";
-import { restart } from "../../troubles/operator.ts";
+import { restart } from "../../incidents/operator.ts";
 import { AUTO_UNSEALED, isSealed, restartSealed, startAutoUnsealed, startKms } from "./auto-unsealed.ts";
 import { answeredBy, carryOut, doneBy, mended, seeRun, type StepHandler } from "./carry-out.ts";
 import { startDrill, type DrillFixture } from "./drill-fixture.ts";

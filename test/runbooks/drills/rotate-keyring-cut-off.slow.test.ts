@@ -4,7 +4,7 @@ import { expect, it, jest } from "@jest/globals";
 import type { OpenBaoCluster, ServerProduct } from "../../../src/demo/openbao/openbao.ts";
 import { describeOnBoth } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
-import { nodesWithoutKey, stepDown } from "../../troubles/cut-rotation.ts";
+import { nodesWithoutKey, stepDown } from "../../incidents/cut-rotation.ts";
 import { approvedBy, carryOut, skippedBy } from "./carry-out.ts";
 import { startDrill } from "./drill-fixture.ts";
 import { restartStandbys } from "./restart-standbys.ts";

@@ -4,7 +4,7 @@ import { waitFor } from "../../../src/demo/wait-for.ts";
 import { readVersion, requireBinary, type Tool } from "../../support/binaries.ts";
 import { describeWith } from "../../support/real.ts";
 import { waitUntilSettled } from "../../support/settled.ts";
-import { joinAnew, restart, write } from "../../troubles/operator.ts";
+import { joinAnew, restart, write } from "../../incidents/operator.ts";
 import { answeredBy, carryOut, skippedBy, type StepHandler, type Script } from "./carry-out.ts";
 import { startDrill } from "./drill-fixture.ts";
 import { endDrill } from "./record.ts";

@@ -158,7 +158,7 @@ describe("what there is to know", () => {
     expect(await page(undefined)).toContain(":grey_question: *prod* its state is unknown");
   });
 
-  it("shows what a job reports, with its trouble", async () => {
+  it("shows what a job reports, with its error", async () => {
     const common = { cluster: "prod", at: T0, maxAgeMs: DAY, why: undefined, newest: undefined } as const;
     const page = pageOf(
       await shown(({ fixture }) => {

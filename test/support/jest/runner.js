@@ -8,7 +8,7 @@ import { tierOf } from "../tiers.ts";
 
 /** These hold servers, scrapes or clicks to a time: beside other tests they would measure those. The package takes every core, and rebuilds dist. */
 const ALONE =
-  /\/test\/(?:runbooks\/drills\/high-latency|troubles\/healthy|package\/installed|exporter\/faults|acceptance\/slack-rolling-restart)/u;
+  /\/test\/(?:runbooks\/drills\/high-latency|incidents\/healthy|package\/installed|exporter\/faults|acceptance\/slack-rolling-restart)/u;
 
 /**
  * Jest's own runner, with fewer workers for real servers. If a run that hangs is interrupted, it prints which files

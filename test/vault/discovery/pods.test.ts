@@ -77,12 +77,12 @@ function after(states: readonly (readonly Pod[])[], expectation: Expectation = {
 
 describe("the roster of pods", () => {
   it("keeps the node of a StatefulSet's pod that is deleted, has terminated or has no address", () => {
-    const troubled = [
+    const unusable = [
       { ...member(1), hasEnded: true },
       { ...member(2), ip: undefined },
     ];
 
-    expect(after([members(0, 1, 2), troubled])).toBe("(vault-0) (vault-1) (vault-2)");
+    expect(after([members(0, 1, 2), unusable])).toBe("(vault-0) (vault-1) (vault-2)");
     expect(after([members(0, 1, 2), [], members(1)])).toBe("(vault-0) vault-1 (vault-2)");
   });
 

@@ -33,7 +33,7 @@ export function followPodLog(log: ServerLog, following: Following): PodLog {
   });
   return {
     expectStart: () => (startsToCome += 1),
-    observe: () => ({ ...log.observe(), hasExited, ...(startsToCome > 0 && { hasExited: false, trouble: undefined }) }),
+    observe: () => ({ ...log.observe(), hasExited, ...(startsToCome > 0 && { hasExited: false, error: undefined }) }),
   };
 }
 

@@ -14,8 +14,8 @@ import { removeDrill, removeLeftovers } from "./removal.ts";
 import { API_PORT, restart } from "./scripts.ts";
 import { awaitIsolatedPod, createPods, readSeal, type Starting } from "./start-pod.ts";
 import type { Site } from "./survey.ts";
-import { createTroubles } from "./troubles.ts";
-import { findTrouble, watchCopy } from "./watch.ts";
+import { createFailureTracker } from "./failure-tracker.ts";
+import { findPodFailure, watchCopy } from "./watch.ts";
 
 type Options = Starting & { readonly logger: Logger };
 
@@ -57,18 +57,18 @@ async function launch(site: Site, { snapshot, life, remove }: Held, options: Opt
   const { namespace, blueprint, directory } = site;
   const { name, settings } = blueprint;
   const { clock, timers, signal, logger } = options;
-  const troubles = createTroubles(clock);
+  const failures = createFailureTracker(clock);
   const policy = await namespace.createPolicy(networkPolicy(blueprint), { signal });
   await createPods(site, policy, signal);
-  watchCopy({ namespace, policy, timers, signal: life }, troubles);
-  const program = await awaitIsolatedPod(site, options).catch(troubles.explain);
-  const { sealTypes, secrets } = await readSeal(site, signal).catch(troubles.explain);
-  const following = { streams: namespace, pod: name, timers, signal: life, onFailure: troubles.noteFailure };
+  watchCopy({ namespace, policy, timers, signal: life }, failures);
+  const program = await awaitIsolatedPod(site, options).catch(failures.explain);
+  const { sealTypes, secrets } = await readSeal(site, signal).catch(failures.explain);
+  const following = { streams: namespace, pod: name, timers, signal: life, onFailure: failures.noteFailure };
   const log = followPodLog(createServerLog(secrets, NAMES, logger), following);
   const connections = new Set<Duplex>();
   const dispatcher = createStreamDispatcher(async () => {
     const connecting = namespace.forward(name, API_PORT);
-    connecting.catch(troubles.noteFailure);
+    connecting.catch(failures.noteFailure);
     const connection = await connecting;
     connections.add(connection);
     return connection.once("close", () => connections.delete(connection));
@@ -84,29 +84,29 @@ async function launch(site: Site, { snapshot, life, remove }: Held, options: Opt
     start: async (seal) => {
       log.expectStart();
       const command = restart({ program, seal, pluginDirectory: settings.pluginDirectory });
-      const { code, err } = await namespace.exec(name, command, signal).catch(troubles.explain);
+      const { code, err } = await namespace.exec(name, command, signal).catch(failures.explain);
       // The container runtime keeps a connection to the killed server open for a second, and a request on it would fail.
       for (const connection of connections) connection.destroy();
       if (code === 0) return;
-      troubles.explain(refusal(`the Pod cannot start its server ("${err.trim()}"); check ${NAMES.program}`));
+      failures.explain(refusal(`the Pod cannot start its server ("${err.trim()}"); check ${NAMES.program}`));
     },
     connect: (tokens, inside) =>
       tokens === undefined ? tokenFree : createVaultTransport({ node, tokens, namespace: inside, dispatcher }),
     restore: async (rootToken, stop) => {
-      const trouble = await findTrouble({ namespace, policy, signal: stop });
-      if (trouble !== undefined) throw refusal(trouble.text);
+      const failure = await findPodFailure({ namespace, policy, signal: stop });
+      if (failure !== undefined) throw refusal(failure.text);
       const upload = { snapshot: snapshot.createReadStream({ start: 0 }), rootToken, signal: stop };
-      await uploadSnapshot(dispatcher, upload, NAMES).catch(troubles.explain);
+      await uploadSnapshot(dispatcher, upload, NAMES).catch(failures.explain);
     },
     howToUnseal: `with a login to Kubernetes, run: kubectl exec -it -n ${namespace.name} ${name} -c ${CONTAINER} -- ${unseal}`,
     observe: () => {
       const seen = log.observe();
-      return { ...seen, trouble: troubles.first()?.text ?? seen.trouble, refused: [], isDiskFull: false };
+      return { ...seen, error: failures.first()?.text ?? seen.error, refused: [], isDiskFull: false };
     },
     destroy: async () => {
       await dispatcher.destroy();
       await remove();
-      const { text, isBreach = false } = troubles.first() ?? {};
+      const { text, isBreach = false } = failures.first() ?? {};
       if (isBreach) throw refusal(`the copy is removed, but if it was unsealed it may have revoked leases: ${text}`);
     },
   };

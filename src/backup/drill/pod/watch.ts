@@ -3,7 +3,7 @@ import { wait, type Timers } from "../../../lib/clock.ts";
 import { findBreach } from "./isolation.ts";
 import type { DrillNamespace } from "./namespace.ts";
 import { HEARTBEAT } from "./scripts.ts";
-import type { Trouble, Troubles } from "./troubles.ts";
+import type { PodFailure, FailureTracker } from "./failure-tracker.ts";
 
 type Watched = {
   readonly namespace: DrillNamespace;
@@ -17,11 +17,11 @@ type Watched = {
 const POLL_MS = 2000;
 const HEARTBEAT_MS = 15_000;
 
-export async function findTrouble({
+export async function findPodFailure({
   namespace,
   policy,
   signal,
-}: Omit<Watched, "timers">): Promise<Trouble | undefined> {
+}: Omit<Watched, "timers">): Promise<PodFailure | undefined> {
   const [pods, policies] = await Promise.all([namespace.pods(signal), namespace.policies(signal)]);
   const pod = pods.find(({ metadata }) => metadata?.name === policy.metadata?.name);
   const breach = findBreach(policies, policy, (pod ?? policy).metadata?.labels ?? {});
@@ -41,10 +41,10 @@ export function endingOf(pod: V1Pod | undefined): string | undefined {
 }
 
 /**
- * Keeps the copy alive with a heartbeat, and deletes its Pod at the first trouble: key holders may take half an
- * hour, and a policy may change meanwhile. An API server that is away is no trouble yet.
+ * Keeps the copy alive with a heartbeat, and deletes its Pod at the first failure: key holders may take half an hour,
+ * and a policy may change meanwhile. An API server that is unavailable is not a failure yet.
  */
-export function watchCopy(watched: Watched, troubles: Troubles): void {
+export function watchCopy(watched: Watched, failures: FailureTracker): void {
   const { namespace, policy, timers, signal } = watched;
   const name = policy.metadata?.name ?? "";
   const repeat = async (everyMs: number, task: () => Promise<unknown>): Promise<void> => {
@@ -55,8 +55,8 @@ export function watchCopy(watched: Watched, troubles: Troubles): void {
   };
   void repeat(HEARTBEAT_MS, async () => await namespace.exec(name, HEARTBEAT, signal));
   void repeat(POLL_MS, async () => {
-    const trouble = await findTrouble(watched).catch(troubles.noteFailure);
-    if (trouble !== undefined) troubles.note(trouble);
-    if (troubles.first() !== undefined) await namespace.deletePod(name, signal);
+    const failure = await findPodFailure(watched).catch(failures.noteFailure);
+    if (failure !== undefined) failures.note(failure);
+    if (failures.first() !== undefined) await namespace.deletePod(name, signal);
   });
 }

@@ -40,7 +40,7 @@ describe("the log of a scratch Pod", () => {
   it("does not take the end of the last server for that of the next", async () => {
     const lines = [at("01", MARKS.started), at("02", "Error parsing the seal"), at("03", MARKS.ended)];
 
-    expect(await read(1, lines)).toMatchObject({ hasExited: true, trouble: expect.stringContaining("Error parsing") });
-    expect(await read(2, lines)).toMatchObject({ hasExited: false, trouble: undefined });
+    expect(await read(1, lines)).toMatchObject({ hasExited: true, error: expect.stringContaining("Error parsing") });
+    expect(await read(2, lines)).toMatchObject({ hasExited: false, error: undefined });
   });
 });

@@ -7,10 +7,10 @@ import { describeWith } from "../support/real.ts";
 import { slowDownDisk } from "../support/slow-disk.ts";
 import { keepRequesting } from "./application.ts";
 import { joinAnew, write } from "./operator.ts";
-import { playTroubles } from "./play.ts";
-import type { Trouble } from "./trouble.ts";
+import { runIncidents } from "./play.ts";
+import type { Incident } from "./incident.ts";
 
-const TROUBLES: readonly Trouble[] = [
+const INCIDENTS: readonly Incident[] = [
   {
     title: "Each write to the leader's audit log takes 100 ms, and requests queue for it",
     problem: "slow-requests",
@@ -57,12 +57,12 @@ const TROUBLES: readonly Trouble[] = [
 ];
 
 // Their alerts wait for up to 15 minutes.
-describe("troubles that no report tells of,", () => {
+describe("incidents without a public report,", () => {
   describeWith(["vault", "strace", "prometheus", "alertmanager"], "on HashiCorp Vault", () => {
-    playTroubles("vault", TROUBLES);
+    runIncidents("vault", INCIDENTS);
   });
 
   describeWith(["openbao", "strace", "prometheus", "alertmanager"], "on OpenBao", () => {
-    playTroubles("openbao", TROUBLES);
+    runIncidents("openbao", INCIDENTS);
   });
 });

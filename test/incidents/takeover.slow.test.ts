@@ -4,8 +4,8 @@ import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
 import { standbysOf } from "../runbooks/drills/seen.ts";
 import { describeWith } from "../support/real.ts";
 import { restart, write } from "./operator.ts";
-import { playTroubles } from "./play.ts";
-import type { Trouble } from "./trouble.ts";
+import { runIncidents } from "./play.ts";
+import type { Incident } from "./incident.ts";
 
 /** Puts a directory where the standbys will look for these audit logs; gives what takes it away. */
 async function obstruct(cluster: OpenBaoCluster, files: readonly string[]): Promise<() => Promise<unknown>> {
@@ -17,7 +17,7 @@ async function obstruct(cluster: OpenBaoCluster, files: readonly string[]): Prom
   return async () => await Promise.all(paths.map(async (path) => await rmdir(path)));
 }
 
-const TROUBLES: readonly Trouble[] = [
+const INCIDENTS: readonly Incident[] = [
   {
     report: "V4",
     title: "The leader dies, and the standbys cannot open their audit logs",
@@ -53,10 +53,10 @@ const TROUBLES: readonly Trouble[] = [
   },
 ];
 
-describeWith(["vault", "prometheus", "alertmanager"], "troubles of a take-over, on HashiCorp Vault", () => {
-  playTroubles("vault", TROUBLES);
+describeWith(["vault", "prometheus", "alertmanager"], "incidents with a take-over, on HashiCorp Vault", () => {
+  runIncidents("vault", INCIDENTS);
 });
 
-describeWith(["openbao", "prometheus", "alertmanager"], "troubles of a take-over, on OpenBao", () => {
-  playTroubles("openbao", TROUBLES);
+describeWith(["openbao", "prometheus", "alertmanager"], "incidents with a take-over, on OpenBao", () => {
+  runIncidents("openbao", INCIDENTS);
 });

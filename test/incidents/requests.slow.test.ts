@@ -5,8 +5,8 @@ import type { OpenBaoCluster } from "../../src/demo/openbao/openbao.ts";
 import { describeWith } from "../support/real.ts";
 import { every } from "./application.ts";
 import { editConfig, repeat, rollOut, write } from "./operator.ts";
-import { playTroubles } from "./play.ts";
-import type { Trouble } from "./trouble.ts";
+import { runIncidents } from "./play.ts";
+import type { Incident } from "./incident.ts";
 
 const SMALL_ENTRIES = '\n  max_entry_size = "8192"';
 const QUOTA = "sys/quotas/rate-limit/global";
@@ -35,7 +35,7 @@ async function raiseLimit(address: string, token: string): Promise<void> {
   await once(sent.end(JSON.stringify({ rate: 1000, interval: 1 })), "close");
 }
 
-const TROUBLES: readonly Trouble[] = [
+const INCIDENTS: readonly Incident[] = [
   {
     report: "V8",
     title: "The identity store is full: first logins fail, and every light is green",
@@ -70,10 +70,10 @@ const TROUBLES: readonly Trouble[] = [
   },
 ];
 
-describeWith(["vault", "prometheus", "alertmanager"], "troubles of requests, on HashiCorp Vault", () => {
-  playTroubles("vault", TROUBLES);
+describeWith(["vault", "prometheus", "alertmanager"], "incidents with requests, on HashiCorp Vault", () => {
+  runIncidents("vault", INCIDENTS);
 });
 
-describeWith(["openbao", "prometheus", "alertmanager"], "troubles of requests, on OpenBao", () => {
-  playTroubles("openbao", TROUBLES);
+describeWith(["openbao", "prometheus", "alertmanager"], "incidents with requests, on OpenBao", () => {
+  runIncidents("openbao", INCIDENTS);
 });

@@ -11,9 +11,9 @@ import { describeWith } from "../support/real.ts";
 import { temporaryDirectory } from "../support/temporary-directory.ts";
 import { forceRestore, saveSnapshot } from "./operator.ts";
 import { waitForSeries } from "./surfaces.ts";
-import { playTroubles } from "./play.ts";
-import type { Made, IncidentEnvironment, Trouble } from "./trouble.ts";
-import { FIRST_BACKUP } from "./troubled-world.ts";
+import { runIncidents } from "./play.ts";
+import type { Made, IncidentEnvironment, Incident } from "./incident.ts";
+import { FIRST_BACKUP } from "./incident-fixture.ts";
 
 /** Restores by force the snapshot of another cluster, which needs three of five key shares; gives that cluster's secrets. */
 async function restoreForeign(cluster: OpenBaoCluster) {
@@ -58,7 +58,7 @@ async function saveResponse({ cluster, backups }: IncidentEnvironment, address: 
   return { heal: async () => await saveSnapshot(cluster, join(backups, "by-hand.snap")) };
 }
 
-const TROUBLES: readonly Trouble[] = [
+const INCIDENTS: readonly Incident[] = [
   {
     report: "V2",
     title: "Another cluster's snapshot is restored by force, and no key share opens a node",
@@ -131,11 +131,11 @@ const UNLIKE_SHARES: AlertTestCase = {
   },
 };
 
-describeWith(["vault", "prometheus", "alertmanager"], "troubles of snapshots, on HashiCorp Vault", () => {
-  playTroubles("vault", TROUBLES);
+describeWith(["vault", "prometheus", "alertmanager"], "incidents with snapshots, on HashiCorp Vault", () => {
+  runIncidents("vault", INCIDENTS);
   runTestCases("vault", [UNLIKE_SHARES]);
 });
 
-describeWith(["openbao", "prometheus", "alertmanager"], "troubles of snapshots, on OpenBao", () => {
-  playTroubles("openbao", TROUBLES);
+describeWith(["openbao", "prometheus", "alertmanager"], "incidents with snapshots, on OpenBao", () => {
+  runIncidents("openbao", INCIDENTS);
 });

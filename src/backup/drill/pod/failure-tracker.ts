@@ -2,15 +2,15 @@ import type { Clock, Timestamp } from "../../../lib/clock.ts";
 import { refusal, toFailure } from "../../../lib/failure.ts";
 
 /** Why the copy cannot go on. With `isBreach`, it may have reached more than the key service. */
-export type Trouble = { readonly text: string; readonly isBreach: boolean };
+export type PodFailure = { readonly text: string; readonly isBreach: boolean };
 
-/** Keeps the first trouble, because the later ones follow from it. */
-export type Troubles = {
-  readonly first: () => Trouble | undefined;
-  readonly note: (trouble: Trouble) => void;
-  /** For a request that is repeated. Only a denial that lasts is a trouble. */
+/** Keeps the first failure, because the later ones follow from it. */
+export type FailureTracker = {
+  readonly first: () => PodFailure | undefined;
+  readonly note: (podFailure: PodFailure) => void;
+  /** For a request that is retried. Only a persistent denial is recorded. */
   readonly noteFailure: (error: unknown) => void;
-  /** Throws the trouble instead of the error, if there is one. */
+  /** Throws the recorded failure instead of the error, if there is one. */
   readonly explain: (error: unknown) => never;
 };
 
@@ -20,12 +20,12 @@ const DENIED_MS = 20_000;
 /** After such a pause, a denial has nothing to do with the one before. */
 const PAUSE_MS = 10_000;
 
-export function createTroubles(clock: Clock): Troubles {
+export function createFailureTracker(clock: Clock): FailureTracker {
   const denials = new Map<string, { readonly since: Timestamp; readonly last: Timestamp }>();
-  let first: Trouble | undefined;
+  let first: PodFailure | undefined;
   return {
     first: () => first,
-    note: (trouble) => void (first ??= trouble),
+    note: (podFailure) => void (first ??= podFailure),
     noteFailure: (error) => {
       const { reason, message } = toFailure(error);
       if (reason !== "denied") return;

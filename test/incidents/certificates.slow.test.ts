@@ -2,12 +2,12 @@ import { standbysOf } from "../runbooks/drills/seen.ts";
 import { describeWith } from "../support/real.ts";
 import { showOldCertificate } from "./old-certificate.ts";
 import { reload } from "./operator.ts";
-import { playTroubles } from "./play.ts";
-import type { Trouble } from "./trouble.ts";
+import { runIncidents } from "./play.ts";
+import type { Incident } from "./incident.ts";
 
 const ADVICE = "The listener's `tls_cert_file` may be renewed already.";
 
-const TROUBLES: readonly Trouble[] = [
+const INCIDENTS: readonly Incident[] = [
   {
     report: "V13",
     title: "A certificate was renewed on disk, and the old one is still served two days before its end",
@@ -38,10 +38,14 @@ const TROUBLES: readonly Trouble[] = [
   },
 ];
 
-describeWith(["vault", "openssl", "prometheus", "alertmanager"], "troubles of certificates, on HashiCorp Vault", () => {
-  playTroubles("vault", TROUBLES, { tls: true });
-});
+describeWith(
+  ["vault", "openssl", "prometheus", "alertmanager"],
+  "incidents with certificates, on HashiCorp Vault",
+  () => {
+    runIncidents("vault", INCIDENTS, { tls: true });
+  },
+);
 
-describeWith(["openbao", "openssl", "prometheus", "alertmanager"], "troubles of certificates, on OpenBao", () => {
-  playTroubles("openbao", TROUBLES, { tls: true });
+describeWith(["openbao", "openssl", "prometheus", "alertmanager"], "incidents with certificates, on OpenBao", () => {
+  runIncidents("openbao", INCIDENTS, { tls: true });
 });

@@ -1,11 +1,11 @@
 import type { ServerProduct } from "../../src/demo/openbao/openbao.ts";
 import type { Remedy } from "../../src/diagnosis/problem.ts";
 import type { RunningPrometheus } from "../support/prometheus.ts";
-import type { TroubledWorld } from "./troubled-world.ts";
+import type { IncidentFixture } from "./incident-fixture.ts";
 
-/** Trouble is what happened to people, made again on a real cluster. */
-export type Trouble = {
-  /** Its number in docs/development/troubles.md, which links the public reports. Absent if there is none. */
+/** An incident that happened to real users, reproduced on a real cluster. */
+export type Incident = {
+  /** Its number in docs/development/incidents.md, which links the public reports. Absent if there is none. */
   readonly report?: `V${number}`;
   /** What happened, as a sentence. */
   readonly title: string;
@@ -33,12 +33,15 @@ export type Trouble = {
 };
 
 /** A healthy cluster that sealwatch has not polled yet. */
-export type IncidentEnvironment = Pick<TroubledWorld, "cluster" | "backups" | "hold"> & {
-  /** Begins to scrape, and waits until sealwatch finds the cluster well. Without it, sealwatch meets the trouble at its first look. */
+export type IncidentEnvironment = Pick<IncidentFixture, "cluster" | "backups" | "hold"> & {
+  /**
+   * Begins to scrape, and waits until sealwatch finds the cluster healthy. Without it, sealwatch meets the incident at
+   * its first poll.
+   */
   readonly watch: () => Promise<RunningPrometheus>;
 };
 
-/** A trouble that was made. */
+/** An incident that has been provoked. */
 export type Made = {
   /** The node at which the problem must be reported; absent: it is the whole cluster's. */
   readonly node?: string;

@@ -8,7 +8,7 @@ import { waitUntilSettled } from "../support/settled.ts";
 import { every } from "./application.ts";
 import { restart, rollOut, write } from "./operator.ts";
 import { waitForSeries } from "./surfaces.ts";
-import { startTroubledWorld, USUAL_SCRAPE_MS, type TroubledWorld } from "./troubled-world.ts";
+import { startIncidentFixture, USUAL_SCRAPE_MS, type IncidentFixture } from "./incident-fixture.ts";
 
 /** How a healthy cluster lives, and for how long. */
 export type HealthyLife = {
@@ -31,7 +31,7 @@ export type LifeSeen = {
   readonly withoutMargin: { readonly ours: number; readonly autopilot: number };
 };
 
-type Life = HealthyLife & Pick<TroubledWorld, "cluster" | "prometheus" | "stopApp">;
+type Life = HealthyLife & Pick<IncidentFixture, "cluster" | "prometheus" | "stopApp">;
 
 const USUAL_PER_SECOND = 5;
 const RUSH_PER_SECOND = 500;
@@ -62,7 +62,7 @@ const EVENTS: Readonly<Record<string, (life: Life) => Promise<unknown>>> = {
 export async function liveHealthily(life: HealthyLife): Promise<LifeSeen> {
   const { product, minutes, report, ...clusterOptions } = life;
   const binary = requireBinary(`${product}-previous`);
-  await using fixture = await startTroubledWorld(
+  await using fixture = await startIncidentFixture(
     { binary, nodes: 3, links: true, tls: false, ...clusterOptions },
     {},
     { scrapeMs: USUAL_SCRAPE_MS, readInterval: `${USUAL_SCRAPE_MS}ms` },
@@ -111,12 +111,12 @@ async function put({ rootToken }: OpenBaoCluster, address: string, turn: number)
 }
 
 /** The alerts that have fired since Prometheus was first started, each as `severity name`. */
-export async function alertsEver(prometheus: TroubledWorld["prometheus"]): Promise<readonly string[]> {
+export async function alertsEver(prometheus: IncidentFixture["prometheus"]): Promise<readonly string[]> {
   const fired = await prometheus.query('max by (severity, alertname) (max_over_time(ALERTS{alertstate="firing"}[1d]))');
   return fired.map(({ metric }) => `${metric["severity"]} ${metric["alertname"]}`);
 }
 
-async function readLife({ prometheus }: TroubledWorld): Promise<LifeSeen> {
+async function readLife({ prometheus }: IncidentFixture): Promise<LifeSeen> {
   const [scrapes] = await prometheus.query("sum_over_time(up[1d])");
   const problems = await prometheus.query("max by (problem) (count_over_time(sealwatch_problem[1d]))");
   const [ours] = await prometheus.query("count_over_time((sealwatch_raft_margin <= 0)[1d:10s])");

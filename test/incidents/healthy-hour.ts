@@ -1,5 +1,5 @@
 /*
- * `node test/troubles/healthy-hour.ts vault|openbao [MINUTES]`: lets a healthy cluster live for an hour, and reports
+ * `node test/incidents/healthy-hour.ts vault|openbao [MINUTES]`: lets a healthy cluster live for an hour, and reports
  * which problems were seen and which alerts fired. Exits with 1 when one did.
  */
 import { liveHealthily } from "./healthy-life.ts";

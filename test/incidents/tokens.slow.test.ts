@@ -1,11 +1,11 @@
 import { describeWith } from "../support/real.ts";
 import { repeat, write } from "./operator.ts";
-import { playTroubles } from "./play.ts";
-import type { Trouble } from "./trouble.ts";
+import { runIncidents } from "./play.ts";
+import type { Incident } from "./incident.ts";
 
 const ATTEMPT = { vault: "sys/generate-root/attempt", openbao: "sys/generate-root-token/attempt" };
 
-const TROUBLES: readonly Trouble[] = [
+const INCIDENTS: readonly Incident[] = [
   {
     report: "V6",
     title: "The emergency root token cannot be made: another attempt is open",
@@ -35,10 +35,10 @@ const TROUBLES: readonly Trouble[] = [
   },
 ];
 
-describeWith(["vault", "prometheus", "alertmanager"], "troubles of tokens, on HashiCorp Vault", () => {
-  playTroubles("vault", TROUBLES);
+describeWith(["vault", "prometheus", "alertmanager"], "incidents with tokens, on HashiCorp Vault", () => {
+  runIncidents("vault", INCIDENTS);
 });
 
-describeWith(["openbao", "prometheus", "alertmanager"], "troubles of tokens, on OpenBao", () => {
-  playTroubles("openbao", TROUBLES);
+describeWith(["openbao", "prometheus", "alertmanager"], "incidents with tokens, on OpenBao", () => {
+  runIncidents("openbao", INCIDENTS);
 });

@@ -16,59 +16,59 @@ import {
   waitForSeries,
   type Sought,
 } from "./surfaces.ts";
-import type { Made, Trouble } from "./trouble.ts";
-import { HANGING_SCRAPE_MS, startTroubledWorld, USUAL_SCRAPE_MS, type TroubledWorld } from "./troubled-world.ts";
+import type { Made, Incident } from "./incident.ts";
+import { HANGING_SCRAPE_MS, startIncidentFixture, USUAL_SCRAPE_MS, type IncidentFixture } from "./incident-fixture.ts";
 
-/** One trouble lasts minutes with the rules as shipped, and several calls take their whole time while a node hangs. */
+/** One incident lasts minutes with the rules as shipped, and several calls take their whole time while a node hangs. */
 const LONGEST_MS = 900_000;
 
-/** Makes each trouble in a cluster of its own, as a test; and again as a scene, if it is one. */
-export function playTroubles(product: ServerProduct, troubles: readonly Trouble[], { tls = false } = {}): void {
-  const played = troubles.filter(({ only = product }) => only === product);
-  const register = (trouble: Trouble): void =>
+/** Reproduces each incident in its own cluster, as a test; and again as an alert's test case, if it is one. */
+export function runIncidents(product: ServerProduct, incidents: readonly Incident[], { tls = false } = {}): void {
+  const played = incidents.filter(({ only = product }) => only === product);
+  const register = (incident: Incident): void =>
     it(
-      [trouble.report ?? [], trouble.title].flat().join(": "),
+      [incident.report ?? [], incident.title].flat().join(": "),
       async () => {
-        const { extraConfig = "", rules = "impatient" } = trouble;
+        const { extraConfig = "", rules = "impatient" } = incident;
         const isShipped = rules === "shipped";
         const scrapeMs = isShipped ? USUAL_SCRAPE_MS : HANGING_SCRAPE_MS;
-        await using fixture = await startTroubledWorld(
+        await using fixture = await startIncidentFixture(
           { product, nodes: 3, tls, extraConfig },
           isShipped ? {} : await impatient(),
           { scrapeMs, readInterval: `${scrapeMs}ms` },
         );
         fixture.hold(await startApplication(fixture.cluster));
-        await play(fixture, trouble);
+        await play(fixture, incident);
       },
-      LONGEST_MS + problemOf(trouble.problem).settlesMs,
+      LONGEST_MS + problemOf(incident.problem).settlesMs,
     );
-  for (const trouble of played) {
-    register(trouble);
-    const { alertCases = {}, extraConfig = "" } = trouble;
+  for (const incident of played) {
+    register(incident);
+    const { alertCases = {}, extraConfig = "" } = incident;
     const setup = { cluster: { tls, extraConfig }, scrapeMs: HANGING_SCRAPE_MS };
     for (const [problem, on] of Object.entries(alertCases))
-      if (on === product) runTestCases(product, [testCaseOf(trouble, problemOf(problem))], setup);
+      if (on === product) runTestCases(product, [testCaseOf(incident, problemOf(problem))], setup);
   }
 }
 
-function testCaseOf(trouble: Trouble, { name, alert = name }: Problem): AlertTestCase {
+function testCaseOf(incident: Incident, { name, alert = name }: Problem): AlertTestCase {
   return {
     alert,
-    how: trouble.title,
-    watchesItself: trouble.unwatched ?? false,
+    how: incident.title,
+    watchesItself: incident.unwatched ?? false,
     patienceMs: LONGEST_MS,
     provoke: async (environment) => {
       environment.hold(await startApplication(environment.cluster));
-      const { heal = () => undefined } = await trouble.make(environment);
+      const { heal = () => undefined } = await incident.make(environment);
       return heal;
     },
   };
 }
 
-async function play(fixture: TroubledWorld, trouble: Trouble): Promise<void> {
-  const { harmful = [], beside = [] } = trouble;
-  const problem = problemOf(trouble.problem);
-  const { node, heal } = await make(fixture, trouble);
+async function play(fixture: IncidentFixture, incident: Incident): Promise<void> {
+  const { harmful = [], beside = [] } = incident;
+  const problem = problemOf(incident.problem);
+  const { node, heal } = await make(fixture, incident);
   const sentence = fill(problem.says, { cluster: "prod", node });
   const sought: Sought = { problem, sentence };
   const series = `sealwatch_problem{problem="${problem.name}",vault_node="${node ?? ""}"}`;
@@ -78,8 +78,8 @@ async function play(fixture: TroubledWorld, trouble: Trouble): Promise<void> {
   await waitForOnly(fixture, [problem], beside.map(problemOf));
 
   const opened = await openFromCard(fixture, sought, node);
-  expect(oneLine(opened.said)).toContain(trouble.finding ?? sentence);
-  expect(oneLine(opened.said)).toContain(trouble.advice ?? fill(problem.helps, { cluster: "prod", node }));
+  expect(oneLine(opened.said)).toContain(incident.finding ?? sentence);
+  expect(oneLine(opened.said)).toContain(incident.advice ?? fill(problem.helps, { cluster: "prod", node }));
   expect(harmfulOffers(opened, harmful)).toEqual([]);
 
   for (const command of ["status", "doctor"])
@@ -95,14 +95,14 @@ async function play(fixture: TroubledWorld, trouble: Trouble): Promise<void> {
 
 const ONE_LEADER = "sealwatch_cluster_active_nodes == 1";
 
-async function make(fixture: TroubledWorld, trouble: Trouble): Promise<Made> {
-  const watch = async (): Promise<TroubledWorld["prometheus"]> => {
+async function make(fixture: IncidentFixture, incident: Incident): Promise<Made> {
+  const watch = async (): Promise<IncidentFixture["prometheus"]> => {
     await fixture.beginScrapes();
     await waitForSeries(fixture.prometheus, `${ONE_LEADER} and on () ${MEMBERS_KNOWN}`);
     await waitForOnly(fixture, []);
     return fixture.prometheus;
   };
-  const made = await trouble.make({ ...fixture, watch });
+  const made = await incident.make({ ...fixture, watch });
   await fixture.beginScrapes();
   return made;
 }

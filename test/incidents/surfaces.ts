@@ -10,7 +10,7 @@ import { seeRun } from "../runbooks/drills/carry-out.ts";
 import type { PrometheusAlert, RunningPrometheus } from "../support/prometheus.ts";
 import { PROBLEM_ALERTS } from "../support/rules.ts";
 import { giveUp, openRunbook } from "../support/slack-hands.ts";
-import type { TroubledWorld } from "./troubled-world.ts";
+import type { IncidentFixture } from "./incident-fixture.ts";
 
 /** A problem, and the sentence that every interface must show for it. */
 export type Sought = { readonly problem: Problem; readonly sentence: string };
@@ -33,7 +33,7 @@ export async function waitForSeries(prometheus: RunningPrometheus, query: string
 
 /** Waits until Prometheus fires the alert with that sentence. */
 export async function waitForAlertAt(
-  { prometheus }: TroubledWorld,
+  { prometheus }: IncidentFixture,
   { problem, sentence }: Sought,
 ): Promise<PrometheusAlert> {
   return await waitFor(
@@ -58,7 +58,7 @@ export type Opened = {
 
 /** Waits for the alert's card that shows the sentence, and opens its runbook there. */
 export async function openFromCard(
-  fixture: TroubledWorld,
+  fixture: IncidentFixture,
   { problem, sentence }: Sought,
   node: string | undefined,
 ): Promise<Opened> {
@@ -68,7 +68,7 @@ export async function openFromCard(
 
 /** Opens the runbook on the card that holds these texts, lets it go on until it needs people, and aborts it there. */
 export async function openAndRead(
-  fixture: TroubledWorld,
+  fixture: IncidentFixture,
   texts: readonly string[],
   inputs: Readonly<Record<string, string>>,
 ): Promise<Opened> {
@@ -115,7 +115,7 @@ export function harmfulOffers({ offered }: Opened, harmful: readonly Remedy[]): 
  * true beside them: a consequence may come before its cause, and must not stay.
  */
 export async function waitForOnly(
-  fixture: TroubledWorld,
+  fixture: IncidentFixture,
   wanted: readonly Problem[],
   beside: readonly Problem[] = [],
 ): Promise<void> {
@@ -136,7 +136,7 @@ export async function waitForOnly(
 }
 
 /** The problems in the metrics, and the problems' alerts that no other alert silences. */
-async function reportedNames({ prometheus, alertmanager }: TroubledWorld): Promise<readonly string[]> {
+async function reportedNames({ prometheus, alertmanager }: IncidentFixture): Promise<readonly string[]> {
   const [problems, alerts] = await Promise.all([prometheus.query("sealwatch_problem"), alertmanager.alerts()]);
   const heard = alerts.filter(
     ({ labels, status }) => PROBLEM_ALERTS.includes(labels["alertname"] ?? "") && status.state === "active",
@@ -148,7 +148,7 @@ async function reportedNames({ prometheus, alertmanager }: TroubledWorld): Promi
 }
 
 /** Names what `sealwatch status` says must not be done now. */
-export async function forbiddenNow(fixture: TroubledWorld): Promise<readonly Remedy[]> {
+export async function forbiddenNow(fixture: IncidentFixture): Promise<readonly Remedy[]> {
   const [report] = JSON.parse(await fixture.terminal("status", "--json")) as readonly StatusReport[];
   return (report?.problems ?? []).flatMap(({ forbids }) => forbids.map(({ remedy }) => remedy));
 }

@@ -4,8 +4,8 @@ import { standbysOf } from "../runbooks/drills/seen.ts";
 import { describeWith } from "../support/real.ts";
 import { slowDownDisk } from "../support/slow-disk.ts";
 import { editConfig, joinAnew, repeat, write } from "./operator.ts";
-import { playTroubles } from "./play.ts";
-import type { Trouble } from "./trouble.ts";
+import { runIncidents } from "./play.ts";
+import type { Incident } from "./incident.ts";
 
 /** Makes a node a cluster of its own: it starts without data, is initialised instead of joined, and unsealed. */
 async function initialiseAlone(cluster: OpenBaoCluster, node: OpenBaoNode): Promise<void> {
@@ -36,7 +36,7 @@ async function unsealUntilRemoved(cluster: OpenBaoCluster, node: OpenBaoNode): P
   await waitForHealth(cluster, node, 530);
 }
 
-const TROUBLES: readonly Trouble[] = [
+const INCIDENTS: readonly Incident[] = [
   {
     report: "V1",
     title: "A rebuilt node is on the list of members, and says itself that it was removed",
@@ -97,10 +97,10 @@ const TROUBLES: readonly Trouble[] = [
   },
 ];
 
-describeWith(["vault", "strace", "prometheus", "alertmanager"], "troubles of joining, on HashiCorp Vault", () => {
-  playTroubles("vault", TROUBLES);
+describeWith(["vault", "strace", "prometheus", "alertmanager"], "incidents with joining, on HashiCorp Vault", () => {
+  runIncidents("vault", INCIDENTS);
 });
 
-describeWith(["openbao", "strace", "prometheus", "alertmanager"], "troubles of joining, on OpenBao", () => {
-  playTroubles("openbao", TROUBLES);
+describeWith(["openbao", "strace", "prometheus", "alertmanager"], "incidents with joining, on OpenBao", () => {
+  runIncidents("openbao", INCIDENTS);
 });

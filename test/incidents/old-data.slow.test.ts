@@ -8,7 +8,7 @@ import { standbysOf } from "../runbooks/drills/seen.ts";
 import { describeOnBoth } from "../support/real.ts";
 import { waitUntilSettled } from "../support/settled.ts";
 import { joinAnew, repeat, restart, write } from "./operator.ts";
-import { playTroubles } from "./play.ts";
+import { runIncidents } from "./play.ts";
 
 /** Stops every node, and recovers one with `peers.json`, without sealwatch. */
 async function recover(cluster, survivor) {
@@ -31,7 +31,7 @@ async function recoverLeader(cluster) {
   return { survivor, old };
 }
 
-const TROUBLES = [
+const INCIDENTS = [
   {
     title: "A recovery with peers.json leaves two stopped nodes with their old data",
     problem: "non-member",
@@ -59,7 +59,7 @@ const TROUBLES = [
 ];
 
 describeOnBoth(["vault", "openbao", "prometheus", "alertmanager"], "old data after a recovery", (product) => {
-  playTroubles(product, TROUBLES);
+  runIncidents(product, INCIDENTS);
 
   it("is named until the lost write is back, by doing what status advises", async () => {
     await using fixture = await startDrill({ product, nodes: 3, tls: false }, { runbooks: ["diagnose"] });

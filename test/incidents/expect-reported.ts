@@ -1,7 +1,7 @@
 import type { StatusReport } from "../../src/cli/subcommands/status.ts";
 import { PROBLEMS } from "../../src/diagnosis/problems/index.ts";
 import { waitFor } from "../../src/demo/wait-for.ts";
-import type { TroubledWorld } from "./troubled-world.ts";
+import type { IncidentFixture } from "./incident-fixture.ts";
 
 /** From the fault until its problem is on the page of metrics. */
 const NOTICED_MS = 120_000;
@@ -10,7 +10,7 @@ const NOTICED_MS = 120_000;
  * Waits until Prometheus has exactly these problems, each as `name` or `name location`, and `sealwatch status` has too.
  * Returns what that says.
  */
-export async function expectReported(fixture: TroubledWorld, wanted: readonly string[], timeoutMs = NOTICED_MS) {
+export async function expectReported(fixture: IncidentFixture, wanted: readonly string[], timeoutMs = NOTICED_MS) {
   const begun = performance.now();
   const isReported = async (): Promise<true> => {
     const reported = (await fixture.prometheus.query("sealwatch_problem")).flatMap(({ metric }) =>

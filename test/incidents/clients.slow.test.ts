@@ -107,9 +107,17 @@ const CLIENT_ERRORS: AlertTestCase = {
   },
 };
 
-describeOnBoth(["vault", "openbao", "postgresql", "prometheus", "alertmanager"], "troubles of clients:", (product) => {
-  // OpenBao does not count status codes.
-  const testCases = product === "vault" ? [CLIENT_ERRORS, ...TEST_CASES] : TEST_CASES;
-  const watching = testCases.map((testCase) => ({ ...testCase, watchesItself: true }));
-  runTestCases(product, watching, { scrapeMs: SCRAPE_MS, readInterval: `${SCRAPE_MS}ms`, cluster: { multiplier: 5 } });
-});
+describeOnBoth(
+  ["vault", "openbao", "postgresql", "prometheus", "alertmanager"],
+  "incidents with clients:",
+  (product) => {
+    // OpenBao does not count status codes.
+    const testCases = product === "vault" ? [CLIENT_ERRORS, ...TEST_CASES] : TEST_CASES;
+    const watching = testCases.map((testCase) => ({ ...testCase, watchesItself: true }));
+    runTestCases(product, watching, {
+      scrapeMs: SCRAPE_MS,
+      readInterval: `${SCRAPE_MS}ms`,
+      cluster: { multiplier: 5 },
+    });
+  },
+);

@@ -7,7 +7,7 @@ jest.setTimeout(600_000);
 /** An hour has these events minutes apart. In three minutes they may change the leader as often as a sick cluster does. */
 const TRUE_IN_HASTE = "warning VaultLeaderFlapping";
 
-/* `node test/troubles/healthy-hour.ts vault` does the same for an hour. */
+/* `node test/incidents/healthy-hour.ts vault` does the same for an hour. */
 describeOnBoth(
   ["vault", "vault-previous", "openbao", "openbao-previous", "prometheus", "alertmanager"],
   "a healthy cluster, under the rules as shipped,",

@@ -10,8 +10,8 @@ const INTERVAL_MS = 500;
 const AT_ONCE = 40;
 
 /**
- * Starts an application that writes new secrets through each node in turn: a cluster in which nothing is written hides most troubles. While one
- * write waits, others of the same path wait before Vault counts them.
+ * Starts an application that writes new secrets through each node in turn: a cluster in which nothing is written hides
+ * most incidents. While one write waits, others of the same path wait before Vault counts them.
  */
 export async function startApplication(cluster: OpenBaoCluster): Promise<Application> {
   const token = await cluster.createToken(`path "cubbyhole/*" { capabilities = ["create", "read", "update"] }`);

@@ -11,7 +11,7 @@ import { saveSnapshot } from "./operator.ts";
 import { startShippedAlertmanager, type ShippedAlertmanager } from "./shipped-alertmanager.ts";
 
 /** A real cluster with a fresh backup, the whole of sealwatch beside it, and a real Prometheus and Alertmanager between them and Slack. */
-export type TroubledWorld = DrillFixture & {
+export type IncidentFixture = DrillFixture & {
   readonly prometheus: RunningPrometheus;
   readonly alertmanager: ShippedAlertmanager;
   /** The folder in which backups land. */
@@ -39,11 +39,11 @@ export const USUAL_SCRAPE_MS = 10_000;
 export const HANGING_SCRAPE_MS = 4000;
 
 /** Starts them, with the shipped rules changed by `tuning`; disposal stops them all. */
-export async function startTroubledWorld(
+export async function startIncidentFixture(
   cluster: TestClusterOptions,
   tuning: Tuning,
   { scrapeMs = 3000, ...options }: IncidentFixtureOptions = {},
-): Promise<TroubledWorld> {
+): Promise<IncidentFixture> {
   await using resources = new AsyncDisposableStack();
   const { path: backups } = resources.use(await temporaryDirectory());
   const entry: DrillOptions["entry"] = (location) => ({
@@ -82,7 +82,7 @@ export async function startTroubledWorld(
 function scrapesAndRules(
   prometheus: RunningPrometheus,
   { job, home, tuning }: { readonly job: ScrapeJob; readonly home: string; readonly tuning: Tuning },
-): Pick<TroubledWorld, "beginScrapes" | "tune"> {
+): Pick<IncidentFixture, "beginScrapes" | "tune"> {
   let wanted = tuning;
   let scraping: Promise<void> | undefined;
   const load = async (): Promise<void> => await writeRules(home, wanted).then(prometheus.reload);

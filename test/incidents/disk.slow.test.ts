@@ -5,8 +5,8 @@ import { hangDisk } from "../support/slow-disk.ts";
 import { every } from "./application.ts";
 import { restart } from "./operator.ts";
 import { waitForSeries } from "./surfaces.ts";
-import { playTroubles } from "./play.ts";
-import type { Made, IncidentEnvironment, Trouble } from "./trouble.ts";
+import { runIncidents } from "./play.ts";
+import type { Made, IncidentEnvironment, Incident } from "./incident.ts";
 
 /** Hangs the leader's disk under raft, or under these files. The fix kills its process while the disk still hangs. */
 async function hangLeader(
@@ -43,7 +43,7 @@ const UNDER_AUDIT = {
   },
 } as const;
 
-const TROUBLES: readonly Trouble[] = [
+const INCIDENTS: readonly Incident[] = [
   {
     report: "V5",
     title: "The leader's disk hangs: it goes on leading, and writes nothing",
@@ -96,12 +96,16 @@ const TROUBLES: readonly Trouble[] = [
 
 describeWith(
   ["vault", "strace", "prometheus", "alertmanager"],
-  "troubles of the leader's disk, on HashiCorp Vault",
+  "incidents with the leader's disk, on HashiCorp Vault",
   () => {
-    playTroubles("vault", TROUBLES);
+    runIncidents("vault", INCIDENTS);
   },
 );
 
-describeWith(["openbao", "strace", "prometheus", "alertmanager"], "troubles of the leader's disk, on OpenBao", () => {
-  playTroubles("openbao", TROUBLES);
-});
+describeWith(
+  ["openbao", "strace", "prometheus", "alertmanager"],
+  "incidents with the leader's disk, on OpenBao",
+  () => {
+    runIncidents("openbao", INCIDENTS);
+  },
+);

@@ -11,8 +11,8 @@ import { portsOfWorker } from "../support/ports.ts";
 import { describeWith } from "../support/real.ts";
 import { waitUntilSettled } from "../support/settled.ts";
 import { editConfig, joinAnew, restart, write } from "./operator.ts";
-import { playTroubles } from "./play.ts";
-import type { IncidentEnvironment, Trouble } from "./trouble.ts";
+import { runIncidents } from "./play.ts";
+import type { IncidentEnvironment, Incident } from "./incident.ts";
 
 const hostOf = (address: string): string => new URL(address).host;
 
@@ -45,7 +45,7 @@ async function joinCopy(
   return copy;
 }
 
-const TROUBLES: readonly Trouble[] = [
+const INCIDENTS: readonly Incident[] = [
   {
     report: "V3",
     title: "Raft has the leader at an address where nothing listens; all is green until the first step-down",
@@ -107,10 +107,10 @@ const TROUBLES: readonly Trouble[] = [
   },
 ];
 
-describeWith(["vault", "prometheus", "alertmanager"], "troubles of raft's members, on HashiCorp Vault", () => {
-  playTroubles("vault", TROUBLES);
+describeWith(["vault", "prometheus", "alertmanager"], "incidents with raft's members, on HashiCorp Vault", () => {
+  runIncidents("vault", INCIDENTS);
 });
 
-describeWith(["openbao", "prometheus", "alertmanager"], "troubles of raft's members, on OpenBao", () => {
-  playTroubles("openbao", TROUBLES);
+describeWith(["openbao", "prometheus", "alertmanager"], "incidents with raft's members, on OpenBao", () => {
+  runIncidents("openbao", INCIDENTS);
 });

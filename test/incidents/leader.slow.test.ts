@@ -1,4 +1,4 @@
-/* Troubles of the leader that look like others, whose cures would do harm. */
+/* Incidents with the leader that look like others, whose fixes would do harm. */
 import { execFile } from "node:child_process";
 import { once } from "node:events";
 import { readdir, readFile } from "node:fs/promises";
@@ -106,7 +106,14 @@ const RESTARTS: AlertTestCase = {
   },
 };
 
-describeOnBoth(["vault", "openbao", "openssl", "prometheus", "alertmanager"], "troubles of the leader:", (product) => {
-  const scraping = { scrapeMs: SCRAPE_MS, readInterval: `${SCRAPE_MS}ms` };
-  runTestCases(product, [...TEST_CASES, RESTARTS], { ...scraping, cluster: { tls: true, links: true, multiplier: 5 } });
-});
+describeOnBoth(
+  ["vault", "openbao", "openssl", "prometheus", "alertmanager"],
+  "incidents with the leader:",
+  (product) => {
+    const scraping = { scrapeMs: SCRAPE_MS, readInterval: `${SCRAPE_MS}ms` };
+    runTestCases(product, [...TEST_CASES, RESTARTS], {
+      ...scraping,
+      cluster: { tls: true, links: true, multiplier: 5 },
+    });
+  },
+);

@@ -10,7 +10,7 @@ import { startClients, type Clients } from "./clients.ts";
 import { alertsEver } from "./healthy-life.ts";
 import { restart, write } from "./operator.ts";
 import { waitForSeries } from "./surfaces.ts";
-import { startTroubledWorld, type TroubledWorld } from "./troubled-world.ts";
+import { startIncidentFixture, type IncidentFixture } from "./incident-fixture.ts";
 
 const MINUTES = Number(process.env["SEALWATCH_ORDINARY_MINUTES"] ?? 30);
 const SEED = Number(process.env["SEALWATCH_SEED"] ?? 1);
@@ -31,7 +31,7 @@ const BURSTS = {
   missingMount: { chance: 0.05, most: 4 },
 } as const;
 
-function startBursts({ cluster }: TroubledWorld, { requests }: Clients): Disposable {
+function startBursts({ cluster }: IncidentFixture, { requests }: Clients): Disposable {
   const dice = createDice(SEED);
   return every(1000, async () => {
     const due = Object.entries(BURSTS).flatMap(([name, { chance, most }]) =>
@@ -41,7 +41,7 @@ function startBursts({ cluster }: TroubledWorld, { requests }: Clients): Disposa
   });
 }
 
-async function live(fixture: TroubledWorld, clients: Clients): Promise<void> {
+async function live(fixture: IncidentFixture, clients: Clients): Promise<void> {
   const { cluster, prometheus, stopApp } = fixture;
   const { jobLogin, credentials } = clients.requests;
   const runJob = async (milliseconds: number): Promise<void> => {
@@ -73,7 +73,7 @@ describeOnBoth(["vault", "openbao", "postgresql", "prometheus", "alertmanager"],
     "raise no alert: bursts, a batch job that ends, wrong passwords, 404s, a step-down and restarts",
     async () => {
       const scraping = { scrapeMs: SCRAPE_MS, readInterval: `${SCRAPE_MS}ms` };
-      await using fixture = await startTroubledWorld({ product, nodes: 3, tls: false, multiplier: 5 }, {}, scraping);
+      await using fixture = await startIncidentFixture({ product, nodes: 3, tls: false, multiplier: 5 }, {}, scraping);
       const clients = fixture.hold(await startClients(fixture.cluster));
       await fixture.beginScrapes();
       fixture.hold(startBursts(fixture, clients));
